@@ -70,7 +70,8 @@ spec:
                 type: "string"
               embedding:
                 description: "Converts texts to vectors; when absent, records contain\
-                  \ their vectors. Cannot be changed."
+                  \ their vectors. After a change the stored texts are embedded again,\
+                  \ and then the new model serves."
                 properties:
                   apiKey:
                     description: "Name of the entry of the Secret in spec.gateway.embedding.secret\
@@ -79,6 +80,12 @@ spec:
                     maxLength: 63
                     minLength: 1
                     type: "string"
+                  dimension:
+                    description: "Number of components of its vectors; vector.dimension\
+                      \ when absent."
+                    maximum: 65536.0
+                    minimum: 1.0
+                    type: "integer"
                   model:
                     description: "Name of the model at the service, or one of spec.gateway.models\
                       \ of the cluster."
@@ -128,6 +135,17 @@ spec:
                         maxLength: 5
                         pattern: "^(left|right)$"
                         type: "string"
+                    type: "object"
+                  passages:
+                    description: "Splits long texts into passages, each with a vector;\
+                      \ {} takes the defaults."
+                    properties:
+                      tokens:
+                        description: "The most tokens of a passage; 256 when absent,\
+                          \ or as many as the model reads."
+                        maximum: 32768.0
+                        minimum: 8.0
+                        type: "integer"
                     type: "object"
                   provider:
                     description: "Hashing, which is built in and compares words and\
@@ -219,6 +237,34 @@ spec:
                 maximum: 100.0
                 minimum: 1.0
                 type: "integer"
+              reranker:
+                description: "Orders the hits of searches with rerank."
+                properties:
+                  apiKey:
+                    description: "Name of the entry of the Secret in spec.gateway.embedding.secret\
+                      \ of the cluster. Never the key itself."
+                    pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]{0,62}$"
+                    type: "string"
+                  model:
+                    description: "Name of the model at the service, or one of spec.gateway.models\
+                      \ of the cluster."
+                    maxLength: 256
+                    minLength: 1
+                    type: "string"
+                  provider:
+                    description: "onnx runs in the gateways; service has the API of\
+                      \ Cohere and Jina; vllm; tei is text-embeddings-inference."
+                    pattern: "^(onnx|service|vllm|tei)$"
+                    type: "string"
+                  url:
+                    description: "Whole URL of the route, at or below one of spec.gateway.embedding.allowedUrls\
+                      \ of the cluster."
+                    maxLength: 1024
+                    minLength: 1
+                    type: "string"
+                required:
+                - "provider"
+                type: "object"
               schema:
                 additionalProperties:
                   enum:
@@ -236,6 +282,130 @@ spec:
                 maximum: 256.0
                 minimum: 1.0
                 type: "integer"
+              standbyEmbedding:
+                description: "A second embedding that is kept ready, for a comparison\
+                  \ or a rollback."
+                properties:
+                  apiKey:
+                    description: "Name of the entry of the Secret in spec.gateway.embedding.secret\
+                      \ of the cluster whose content is sent as the API key; none\
+                      \ is sent when absent. Never the key itself."
+                    maxLength: 63
+                    minLength: 1
+                    type: "string"
+                  dimension:
+                    description: "Number of components of its vectors; vector.dimension\
+                      \ when absent."
+                    maximum: 65536.0
+                    minimum: 1.0
+                    type: "integer"
+                  model:
+                    description: "Name of the model at the service, or one of spec.gateway.models\
+                      \ of the cluster."
+                    maxLength: 256
+                    minLength: 1
+                    type: "string"
+                  options:
+                    description: "Settings of an ONNX model in place of those of its\
+                      \ files."
+                    properties:
+                      doLowerCase:
+                        description: "Whether texts are put in lower case."
+                        type: "boolean"
+                      documentPrefix:
+                        description: "Is put before the text of each record."
+                        maxLength: 2048
+                        type: "string"
+                      includePrompt:
+                        description: "False leaves the prefix out of the mean or the\
+                          \ maximum."
+                        type: "boolean"
+                      maxTokens:
+                        description: "Tokens after which a text is cut."
+                        minimum: 1.0
+                        type: "integer"
+                      normalize:
+                        description: "Whether vectors get the length 1."
+                        type: "boolean"
+                      pooling:
+                        description: "How the vectors of tokens become one: mean,\
+                          \ cls, max, last or model."
+                        maxLength: 8
+                        pattern: "^(mean|cls|max|last|model)$"
+                        type: "string"
+                      queryPrefix:
+                        description: "Is put before each query."
+                        maxLength: 2048
+                        type: "string"
+                      truncateDim:
+                        description: "How many of a vector's first numbers are kept;\
+                          \ it is the collection's dimension."
+                        minimum: 1.0
+                        type: "integer"
+                      truncationSide:
+                        description: "Where a long text is cut: right, or left, which\
+                          \ keeps its end."
+                        maxLength: 5
+                        pattern: "^(left|right)$"
+                        type: "string"
+                    type: "object"
+                  passages:
+                    description: "Splits long texts into passages, each with a vector;\
+                      \ {} takes the defaults."
+                    properties:
+                      tokens:
+                        description: "The most tokens of a passage; 256 when absent,\
+                          \ or as many as the model reads."
+                        maximum: 32768.0
+                        minimum: 8.0
+                        type: "integer"
+                    type: "object"
+                  provider:
+                    description: "Hashing, which is built in and compares words and\
+                      \ parts of words; OpenAI, a service with the OpenAI API; or\
+                      \ ONNX, a model that runs in the gateways."
+                    enum:
+                    - "Hashing"
+                    - "ONNX"
+                    - "OpenAI"
+                    type: "string"
+                  sendDimension:
+                    default: false
+                    description: "Whether requests name the dimension, for models\
+                      \ that can shorten their vectors."
+                    type: "boolean"
+                  url:
+                    description: "URL of the service, at or below one of spec.gateway.embedding.allowedUrls\
+                      \ of the cluster. The path /embeddings may be omitted: https://HOST,\
+                      \ https://HOST/v1."
+                    maxLength: 1024
+                    minLength: 1
+                    type: "string"
+                required:
+                - "provider"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "the provider OpenAI needs url and model"
+                  rule: "self.provider != 'OpenAI' || (has(self.url) && has(self.model))"
+                - message: "the provider Hashing is built in and calls no service:\
+                    \ omit url, model, apiKey and sendDimension, or use OpenAI"
+                  rule: "self.provider != 'Hashing' || !(has(self.url) || has(self.model)\
+                    \ || has(self.apiKey) || self.sendDimension)"
+                - message: "the provider ONNX needs model, and calls no service: omit\
+                    \ url, apiKey and sendDimension"
+                  rule: "self.provider != 'ONNX' || (has(self.model) && !(has(self.url)\
+                    \ || has(self.apiKey) || self.sendDimension))"
+                - message: "only the provider ONNX has options"
+                  rule: "self.provider == 'ONNX' || !has(self.options)"
+                - message: "url is http:// or https://, a host, and where needed a\
+                    \ port and a path, without user, query, fragment, '%', '..' or\
+                    \ '//'"
+                  rule: "!has(self.url) || [self.url].all(u, u.matches(r'^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[A-Za-z0-9._~:@+=,-]+)*/?$')\
+                    \ && !u.contains('..'))"
+                - message: "apiKey is the name of an entry of the Secret in spec.gateway.embedding.secret\
+                    \ of the cluster (letters, digits, '_', '-' and '.', not starting\
+                    \ with '.'), never the key itself"
+                  rule: "!has(self.apiKey) || self.apiKey.matches('^[A-Za-z0-9_-][A-Za-z0-9._-]*$')"
               storage:
                 description: "Dedicated storage nodes, a StatefulSet for the shards\
                   \ of this collection; those of the cluster when absent. Shards move\
@@ -764,9 +934,38 @@ spec:
                 - fieldPath: ".maxReplicas"
                   message: "maxReplicas is at least replicas"
                   rule: "!has(self.maxReplicas) || self.maxReplicas >= self.replicas"
+              synonyms:
+                description: "Lists of words or phrases that find each other in searches."
+                items:
+                  items:
+                    type: "string"
+                  type: "array"
+                type: "array"
               tenancy:
                 description: "Keeps records apart by tenant; cannot be changed."
                 type: "boolean"
+              tenantQuotas:
+                additionalProperties:
+                  properties:
+                    bytes:
+                      description: "Bytes of their ids, metadata and vectors."
+                      maximum: 1.0E15
+                      minimum: 1.0
+                      type: "integer"
+                    records:
+                      description: "Records of the tenant."
+                      maximum: 1.0E15
+                      minimum: 1.0
+                      type: "integer"
+                    requestsPerSecond:
+                      description: "Calls for its records, at each gateway."
+                      maximum: 1000000.0
+                      minimum: 1.0
+                      type: "integer"
+                  type: "object"
+                description: "Limits by tenant, and under * for each other one; needs\
+                  \ tenancy."
+                type: "object"
               textFields:
                 additionalProperties:
                   properties:
@@ -774,6 +973,10 @@ spec:
                       description: "Language of stems and stop words, or none; english\
                         \ when absent."
                       type: "string"
+                    spellings:
+                      description: "Keeps what typos and prefixes need. When absent,\
+                        \ a new field does, and an existing one stays as it is."
+                      type: "boolean"
                     weight:
                       description: "Multiplies the field's part of a score; 1 when\
                         \ absent."
@@ -781,6 +984,13 @@ spec:
                       maximum: 1000000.0
                       minimum: 0.0
                       type: "number"
+                    window:
+                      description: "A text scores as its best run of so many words,\
+                        \ at least 16; 0 scores it whole. When absent, a new field\
+                        \ gets its default, and an existing one stays as it is."
+                      maximum: 65536.0
+                      minimum: 0.0
+                      type: "integer"
                   type: "object"
                 description: "Fields of the metadata that are searched by their words.\
                   \ When absent, a new collection without vector or with a local model\
@@ -847,9 +1057,9 @@ spec:
                 - "dimension"
                 type: "object"
                 x-kubernetes-validations:
-                - message: "dimension, metric and encoding cannot be changed: create\
-                    \ another collection and write the records to it"
-                  rule: "self == oldSelf"
+                - message: "metric and encoding cannot be changed: create another\
+                    \ collection and write the records to it"
+                  rule: "self.metric == oldSelf.metric && self.encoding == oldSelf.encoding"
               vectors:
                 additionalProperties:
                   properties:
@@ -916,10 +1126,18 @@ spec:
             - message: "tenancy cannot be changed"
               rule: "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy)\
                 \ && oldSelf.tenancy)"
-            - message: "embedding cannot be added, changed or removed: create another\
+            - message: "embedding cannot be added or removed: create another collection\
+                \ and write the records to it"
+              rule: "has(self.embedding) == has(oldSelf.embedding)"
+            - message: "the dimension can only change with an embedding: create another\
                 \ collection and write the records to it"
-              rule: "has(self.embedding) == has(oldSelf.embedding) && (!has(self.embedding)\
-                \ || self.embedding == oldSelf.embedding)"
+              rule: "has(self.embedding) || !has(self.vector) || !has(oldSelf.vector)\
+                \ || self.vector.dimension == oldSelf.vector.dimension"
+            - message: "standbyEmbedding needs embedding"
+              rule: "has(self.embedding) || !has(self.standbyEmbedding)"
+            - message: "embedding.dimension must equal vector.dimension"
+              rule: "!has(self.vector) || !has(self.embedding) || !has(self.embedding.dimension)\
+                \ || self.embedding.dimension == self.vector.dimension"
             - message: "a collection declares at most 256 fields"
               rule: "!has(self.schema) || self.schema.size() <= 256"
             - message: "declared fields cannot be removed and keep their types; new\
@@ -929,7 +1147,8 @@ spec:
           status:
             properties:
               conditions:
-                description: "Ready, Reachable and Applied."
+                description: "Ready, Reachable and Applied; with an embedding also\
+                  \ Progressing."
                 items:
                   properties:
                     lastTransitionTime:

@@ -86,6 +86,10 @@ spec:
                     maximum: 300.0
                     minimum: 1.0
                     type: "integer"
+                  keySecret:
+                    description: "Secret whose entry keys is a file of 'vecraft archive\
+                      \ keygen'; may be replaced. Absent: the archive is not encrypted."
+                    type: "string"
                   serviceAccount:
                     description: "Service account of the journal and storage Pods,\
                       \ if that gives access to the bucket."
@@ -901,6 +905,12 @@ spec:
                 - "Delete"
                 - "Retain"
                 type: "string"
+              erasureIntervalSeconds:
+                description: "Seconds between two passes that remove erased records\
+                  \ from all files. A day when absent."
+                maximum: 2592000.0
+                minimum: 0.0
+                type: "integer"
               etcd:
                 default:
                   managed:
@@ -4145,6 +4155,9 @@ spec:
                     type: "string"
                   credentialsSecret:
                     description: "As archive.credentialsSecret."
+                    type: "string"
+                  keySecret:
+                    description: "As archive.keySecret."
                     type: "string"
                   to:
                     default: "latest"
