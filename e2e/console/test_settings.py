@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -107,3 +108,23 @@ def test_a_tenant_is_exported_and_deleted(keyed_site: Site, tab: Tab) -> None:
     expect(page.get_by_role("region", name="Tenants")).to_be_focused()
     assert tickets.ids({}, x_tenant="acme") == []
     assert tickets.ids({}, x_tenant="t00") == ["1"]
+
+
+def test_a_tenant_is_erased(serve: Callable[..., Site], tab: Tab) -> None:
+    # An erasure cuts the journal, which other tests read.
+    site = serve()
+    tickets = Collection(site, tenancy=True, dimension=2)
+    for tenant in ("t00", "t01"):
+        tickets.write({"id": "1", "vector": [1, 1]}, x_tenant=tenant)
+    page = tab.open(site, "settings", c=tickets.name)
+    tab.button("Erase t00").click()
+    expect(page.get_by_role("dialog")).to_contain_text("its 1 record")
+    tab.button("Erase tenant").click()
+    expect(page.get_by_role("dialog")).to_contain_text("Type the name of the tenant")
+    page.get_by_label("Reason").fill("<b>REQ-17</b>")
+    page.get_by_label("Its name, to confirm").fill("t00")
+    tab.check()
+    tab.button("Erase tenant").click()
+    expect(tab.rows("Erasures")).to_contain_text("<b>REQ-17</b>")
+    expect(tab.rows("Tenants").first).to_contain_text("t01")
+    tab.check()

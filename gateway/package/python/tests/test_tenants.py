@@ -5,6 +5,8 @@ from __future__ import annotations
 import pickle
 from pathlib import Path
 
+import pytest
+
 import vecraft
 
 
@@ -25,3 +27,24 @@ def test_a_tenant_is_a_collection_with_its_own_scores(db: vecraft.Database, fold
     assert shared.delete_tenant("globex").deleted == 50
     db.drop("shared")
     db.drop("alone")
+
+
+@pytest.mark.last_tier
+def test_records_a_tenant_and_a_collection_are_erased(tmp_path: Path) -> None:
+    with vecraft.connect(tmp_path) as db:
+        # Without records it has no window to wait for.
+        db.create_collection("whole")
+        assert db.erase_collection("whole").wait(timeout=180).verify().state == "done"
+
+        shared = db.create_collection("shared", tenancy=True)
+        acme = shared.tenant("acme")
+        for tenant in (acme, shared.tenant("globex")):
+            tenant.upload([{"id": i, "text": "shoes", "n": i} for i in range(3)])
+        with pytest.raises(vecraft.VecraftError, match="calls of tenant acme"):
+            acme.erase_tenant("globex")
+        begun = [acme.erase([0, 0]), acme.erase(filters={"n": 1}), shared.erase_tenant("globex")]
+        assert [erasure.records for erasure in begun] == [1, 1, 3]
+        assert shared.tenants() == {"acme": 1}
+        assert db.client.list_erasures()[0].tenant == "globex"
+        with pytest.raises(vecraft.VecraftError, match="is running"):
+            db.erasure(begun[0].id).wait(timeout=0)

@@ -1,0 +1,109 @@
+#!/usr/bin/env python3
+"""Erases 100 records of a single node with an archive, while one client searches.
+
+  erasure_cost.py [--vectors N] [--dimension N]
+
+The vectors are uniform and random. The windows of time travel and retries are 30 seconds.
+Prints JSON lines: the searches before the erasure, and for each place its time and the searches
+meanwhile. Fails if a search does, or finds an erased record.
+"""
+
+import argparse
+import array
+import pathlib
+import random
+import struct
+import tempfile
+import time
+from collections.abc import Callable
+from functools import partial
+
+from restore_time import DOCS, PATIENCE_S, THIS, await_graph, call, report, run, server
+
+ERASED = 100
+WINDOW_S = 30
+BEFORE_S = 10
+
+
+def fill(host: str, work: pathlib.Path, vectors: int, dimension: int) -> None:
+    values = random.Random(1)
+    with (work / "docs.fvecs").open("wb") as file:
+        for _ in range(vectors):
+            file.write(struct.pack("i", dimension))
+            file.write(array.array("f", [values.random() - 0.5 for _ in range(dimension)]))
+    call(host, "PUT", DOCS, {"dimension": dimension, "time_travel_window_s": WINDOW_S})
+    run(THIS, "import", work / "docs.fvecs", "--collection=docs", f"--endpoint=http://{host}")
+    await_graph(host, vectors)
+
+
+def search_until(step: str, search: Callable[[], None], ended: Callable[[], bool]) -> None:
+    began, times = time.monotonic(), []
+    while True:
+        for _ in range(20):
+            asked = time.monotonic()
+            search()
+            times.append(round(1000 * (time.monotonic() - asked), 2))
+            time.sleep(0.01)
+        if ended():
+            break
+        if time.monotonic() > began + PATIENCE_S:
+            raise TimeoutError(step)
+    times.sort()
+    report(
+        step=step,
+        seconds=round(time.monotonic() - began, 1),
+        searches=len(times),
+        median_ms=times[len(times) // 2],
+        p99_ms=times[len(times) * 99 // 100],
+        max_ms=times[-1],
+    )
+
+
+def measure(host: str, vectors: int) -> None:
+    ids = [str(number) for number in random.Random(2).sample(range(vectors), ERASED)]
+    near = call(host, "POST", DOCS + "/vectors/get", {"ids": ids})["vectors"]
+    hidden: set[str] = set()
+
+    def search() -> None:
+        # Close to a record that is erased, and never the same, so that no cache answers.
+        vector = [x + random.random() / 1000 for x in random.choice(near)["vector"]]
+        hits = call(host, "POST", DOCS + "/search", {"vector": vector, "k": 10})["results"]
+        assert len({hit["id"] for hit in hits} - hidden) == 10, hits
+
+    end = time.monotonic() + BEFORE_S
+    search_until("before", search, lambda: time.monotonic() > end)
+    began = time.monotonic()
+    erasure = call(host, "POST", "/v1/erasures", {"collection": "docs", "ids": ids})
+    report(step="answer", seconds=round(time.monotonic() - began, 3), records=erasure["records"])
+    hidden.update(ids)
+    path = "/v1/erasures/" + erasure["id"]
+
+    def is_clean(place: int) -> bool:
+        return bool(call(host, "GET", path)["places"][place]["state"] == "clean")
+
+    for number, place in enumerate(erasure["places"]):
+        search_until(place["place"], search, partial(is_clean, number))
+    search_until("done", search, lambda: call(host, "GET", path)["state"] == "done")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--vectors", type=int, default=1_000_000)
+    parser.add_argument("--dimension", type=int, default=8)
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as directory:
+        work = pathlib.Path(directory)
+        # Children of a split would keep their past for ten minutes.
+        flags = [
+            f"--archive={work}/archive",
+            f"--max-timeout-ms={WINDOW_S}000",
+            f"--dedup-window-s={WINDOW_S}",
+            "--split-records=0",
+        ]
+        with server(THIS, work / "data", *flags) as host:
+            fill(host, work, options.vectors, options.dimension)
+            measure(host, options.vectors)
+
+
+if __name__ == "__main__":
+    main()
