@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,6 +86,11 @@ public final class Clock {
 
   synchronized void jump() {
     set(offsetMillis + JUMP.toMillis());
+  }
+
+  /** Jumps to a time, unless that has passed. */
+  synchronized void pass(Instant time) {
+    set(Math.max(offsetMillis, time.toEpochMilli() - System.currentTimeMillis()));
   }
 
   /** The file is replaced at once, because the servers read it at any time. */

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
@@ -72,7 +73,9 @@ final class ErasureLoop implements AutoCloseable {
   /** Those of them, and others, whose records are deleted. */
   private final Set<String> swept = new HashSet<>();
 
-  private volatile long pauseMs = PAUSE_MS_MIN;
+  private final Stopwatch unchanged = Stopwatch.createUnstarted();
+  private long seenStamp;
+  private Deadline nextRound = Deadline.afterMillis(0);
   private volatile boolean closed;
 
   ErasureLoop(
@@ -86,7 +89,7 @@ final class ErasureLoop implements AutoCloseable {
     this.sweeper = sweeper;
     this.places = places;
     this.interval = interval;
-    this.loop = new BackgroundLoop("erasure", () -> Duration.ofMillis(pauseMs), this::run);
+    this.loop = new BackgroundLoop("erasure", Duration.ofMillis(PAUSE_MS_MIN), this::run);
   }
 
   ErasureLoop start() {
@@ -94,27 +97,29 @@ final class ErasureLoop implements AutoCloseable {
     return this;
   }
 
+  /** The longer nothing is reported or begun, the less often nodes and the archive are asked. */
   private void run() {
     Catalog known = cluster.catalogs().current();
-    pauseMs = PAUSE_MS_MIN;
-    if (known.erasures().isEmpty()) {
+    if (known.erasures().isEmpty() || (known.stamp() == seenStamp && !nextRound.passed())) {
       return;
+    }
+    if (known.stamp() != seenStamp) {
+      seenStamp = known.stamp();
+      unchanged.reset().start();
     }
     try {
       round();
     } catch (VecraftException e) {
       LOG.info("erasures continue later: {}", e.reason());
     }
-    // The longer nothing new begins, the less often nodes and the archive are asked.
-    long begun = Math.max(known.cluster().getErasureStamp(), known.cluster().getCleaningStamp());
-    pauseMs = Math.clamp((nowMs() - Stamp.millis(begun)) / 50, PAUSE_MS_MIN, PAUSE_MS_MAX);
+    nextRound = Deadline.afterMillis(Math.min(unchanged.elapsed().toMillis() / 20, PAUSE_MS_MAX));
   }
 
   private long nowMs() {
     return ExpiryField.now(cluster).toEpochMilli();
   }
 
-  void round() {
+  private void round() {
     Catalog catalog = cluster.catalogs().refresh();
     Erasures waiting = catalog.erasures().where(one -> one.getCleaningStamp() == 0);
     ListMultimap<String, ErasureFinding> findings = hide(waiting);

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.ReplicaFailures;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.journal.catalog.Blanks;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
@@ -109,15 +110,22 @@ public final class JournalLineage implements Lineage {
       throw new VecraftException(
           ErrorCode.NOT_FOUND, "the journal has no partition " + partition, "partition");
     }
-    return cluster
-        .journal()
-        .pull(
-            PullRequest.newBuilder()
-                .setPartition(partition)
-                .setFromOffset(Math.max(1, fromOffset))
-                .setMaxRecords(limit)
-                .setMaxBytes(PULL_BYTES)
-                .build());
+    // Before the pull: an erasure leaves the catalog once the journal has none of its contents.
+    Blanks blanks = Blanks.of(cluster.catalogs().refresh().erasures());
+    PullResponse page =
+        cluster
+            .journal()
+            .pull(
+                PullRequest.newBuilder()
+                    .setPartition(partition)
+                    .setFromOffset(Math.max(1, fromOffset))
+                    .setMaxRecords(limit)
+                    .setMaxBytes(PULL_BYTES)
+                    .build());
+    return page.toBuilder()
+        .clearRecords()
+        .addAllRecords(page.getRecordsList().stream().map(blanks::blank).toList())
+        .build();
   }
 
   @Override

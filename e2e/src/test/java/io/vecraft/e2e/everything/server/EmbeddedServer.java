@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.Limits;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.assembly.MovedClock;
 import io.vecraft.program.standalone.Standalone;
@@ -59,6 +61,7 @@ public final class EmbeddedServer extends SingleNode {
                     .port(port)
                     .embeddingUrls(List.of(embeddingUrl))
                     .replicas(replicas())
+                    .limits(Limits.defaults().with(Limit.ERASURE_INTERVAL_S, 0))
                     .archive(Optional.of(archive))
                     .time(new MovedClock(clockFile()))
                     .checkpointInterval(Duration.ofMillis(checkpointIntervalMs))

@@ -37,6 +37,7 @@ public final class ServerProcess extends SingleNode {
                     "--dedup-window-s=" + DEDUP_WINDOW_S,
                     "--cursor-idle-s=" + CURSOR_IDLE_S,
                     "--warm-up-s=0",
+                    "--erasure-interval-s=0",
                     "--embedding-url=" + embeddingUrl,
                     "--clock-offset-file=" + clockFile())));
     logs.add(KilledServer.log(data));

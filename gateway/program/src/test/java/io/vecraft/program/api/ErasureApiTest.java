@@ -39,6 +39,16 @@ class ErasureApiTest {
   @BeforeAll
   static void start() {
     server = new AuditedServer(directory.resolve("data"), config -> config);
+    // This takes the only pass of the day, so the files keep all that the tests erase.
+    server.create("first", "");
+    String id = post(ERASURES, "{'collection':'first','scope':'collection'}").path("id").asText();
+    await()
+        .until(() ->
+            server
+                .admin("GET", ERASURES + "/" + id, "")
+                .at("/places/1/state")
+                .asText()
+                .equals("clean"));
   }
 
   @AfterAll
@@ -109,6 +119,7 @@ class ErasureApiTest {
     String cursor = post(name + "/vectors/scroll", "{'limit':1}", tenant).path("cursor").asText();
     String example = "{'query':{'recommend':{'positive':['b']}},'as_of':'" + before + "'}";
     post(name + "/query", example, tenant);
+    assertThat(journal()).contains("zanzibar");
 
     JsonNode erasure =
         post(ERASURES, "{'collection':'%s','filters':{'tag':'zanzibar'}}".formatted(name), tenant);
@@ -132,7 +143,22 @@ class ErasureApiTest {
             post(name + "/vectors/history", "{'id':'b','consistency_level':'strong'}", tenant)
                 .toString())
         .doesNotContain("zanzibar");
-    // RAW
+    assertThat(journal()).contains("kept").doesNotContain("zanzibar");
+  }
+
+  private static String journal() {
+    return server
+        .admin("GET", "/v1/journal", "")
+        .path("partitions")
+        .valueStream()
+        .map(one ->
+            server.admin(
+                "GET",
+                "/v1/journal/%s/records?limit=1000&from=%s"
+                    .formatted(one.get("id"), one.get("first_offset").asText()),
+                ""))
+        .toList()
+        .toString();
   }
 
   @Test
@@ -261,6 +287,8 @@ class ErasureApiTest {
               .build();
       assertThat(erasures.previewErasure(request).getIdsList()).containsExactly("b", "c");
       var one = GetErasureRequest.newBuilder().setId(erasures.erase(request).getId()).build();
+      await()
+          .until(() -> erasures.getErasure(one).getPlaces(1).getDetail().contains("the next pass"));
       assertThat(erasures.getErasure(one).getReason()).isEqualTo("REQ-18");
       assertThat(erasures.verifyErasure(one).getPlaces(1).getState()).isEqualTo("waiting");
     } finally {
