@@ -10,6 +10,7 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Holds a write back while the text index or the graph of its shard is far behind, so that searches
@@ -46,11 +47,14 @@ final class BacklogLimit {
    * For a quarter of the time that the request has left. It then goes on: searches stay right with
    * any backlog, and an import must not fail because it is fast.
    */
-  private void awaitGraphs(WriteContext context, List<Operation> operations) {
+  void awaitGraphs(WriteContext context, List<Operation> operations) {
     List<Operation> vectors = operations.stream().filter(BacklogLimit::hasVector).toList();
     int passages =
         vectors.stream()
-            .flatMap(o -> o.getUpsert().getNamedVectorsList().stream())
+            .flatMap(o ->
+                o.hasEmbed()
+                    ? Stream.of(o.getEmbed().getValue())
+                    : o.getUpsert().getNamedVectorsList().stream())
             .mapToInt(NamedVector::getPassagesCount)
             .sum();
     if (Math.max(vectors.size(), passages) < IMPORT_VECTORS_MIN) {
@@ -66,7 +70,9 @@ final class BacklogLimit {
 
   private static boolean hasVector(Operation operation) {
     Upsert upsert = operation.getUpsert();
-    return !upsert.getVector().isEmpty() || upsert.getNamedVectorsCount() > 0;
+    return !upsert.getVector().isEmpty()
+        || upsert.getNamedVectorsCount() > 0
+        || operation.hasEmbed();
   }
 
   /** For half of the time that the request has left. */

@@ -12,6 +12,7 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Embed;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.StandbyEmbedding;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
@@ -139,6 +140,10 @@ public final class StandbyWriter {
       }
     }
     if (append.getOperationsCount() > 0) {
+      // A second embedding doubles the vectors, and its graph should be ready when it is.
+      List<Operation> served = ShardIds.served(cluster, append.getOperationsList());
+      new CapacityLimit(cluster).check(context(), served);
+      new BacklogLimit(cluster).awaitGraphs(context(), served);
       appender
           .append(collection.getPlacements(shard).getPartition(), append.build(), deadline)
           .orThrow();

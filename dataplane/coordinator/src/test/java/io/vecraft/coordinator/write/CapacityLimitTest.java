@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.CountRequestSpec;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
+import io.vecraft.storage.rpc.WireBytes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -129,5 +133,54 @@ class CapacityLimitTest {
     create("docs");
     write("third", "c");
     assertThat(count()).isEqualTo(3);
+  }
+
+  @Test
+  void theFillingOfAStandbyEmbeddingWaitsForMemory() {
+    cluster.admin.create(
+        request("create"),
+        CollectionDefinition.newBuilder()
+            .setName("texts")
+            .setDimension(2)
+            .setEmbeddingJson("{}")
+            .build());
+    cluster.writes.upsert(
+        request("text"),
+        "texts",
+        List.of(
+            new WriteItem.Upsert("a", new float[] {1, 2}, new byte[0], "apple", Condition.NONE)),
+        Ack.JOURNAL);
+    var change = CollectionDefinition.newBuilder();
+    change
+        .getStandbyBuilder()
+        .setJson("{\"model\":\"b\"}")
+        .getColumnBuilder()
+        .setDimension(1)
+        .setMetric("dot");
+    CollectionState texts =
+        cluster
+            .admin
+            .alter(
+                request("prepare"),
+                Optional.empty(),
+                "texts",
+                CollectionAdmin.Alteration.of(change.build()))
+            .state();
+    var values =
+        Map.of(
+            "a",
+            new StandbyWriter.Filled(
+                "apple",
+                Standby.of(texts.getDefinition())
+                    .orElseThrow()
+                    .own(WireBytes.of(new float[] {1}))));
+    StandbyWriter writer = cluster.admin.standby();
+
+    cluster.resources = List.of(new ResourceUse(Resource.MEMORY, 8 * GIB, 7 * GIB, 8 * GIB));
+    refused(ErrorCode.BACK_PRESSURE, "memory", () -> writer.attach(texts, 0, values));
+    assertThat(writer.countMissing(texts, 0)).isOne();
+    cluster.resources = List.of();
+    writer.attach(texts, 0, values);
+    assertThat(writer.countMissing(texts, 0)).isZero();
   }
 }

@@ -102,6 +102,7 @@ final class StandbyFill {
   boolean step(CollectionState collection) {
     // A request that prepares the standby again removes the progress, and so asks for an attempt.
     if (blocked && progresses.of(collection).isEmpty()) {
+      shards.clear();
       blocked = false;
       pause = Deadline.afterMillis(0);
     }
@@ -121,7 +122,11 @@ final class StandbyFill {
         fill(collection);
       }
     } catch (VecraftException e) {
-      fail(collection, e.reason(), e.code() == ErrorCode.INVALID_ARGUMENT);
+      // After a change of the collection, the next step has its new state.
+      fail(
+          collection,
+          e.code() == ErrorCode.MOVED ? leftOut : e.reason(),
+          e.code() == ErrorCode.INVALID_ARGUMENT);
     }
     return true;
   }
