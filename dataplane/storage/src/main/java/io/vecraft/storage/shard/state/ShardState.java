@@ -495,8 +495,8 @@ public final class ShardState implements AutoCloseable {
     return (shape.dropsDefaultVector() && vectors.size() > 0) || named.holdsDroppedPassages();
   }
 
-  /** Refuses a read that was planned before its embedding was removed: it would find nothing. */
-  public void requireEmbedding(String name) {
+  /** Returns the name of a vector, unless its embedding was removed after the read was planned. */
+  public String requireEmbedding(String name) {
     if (name.isEmpty()
         ? shape.dropsDefaultVector()
         : Embedding.namesColumn(name)
@@ -506,6 +506,7 @@ public final class ShardState implements AutoCloseable {
           ErrorCode.UNAVAILABLE,
           "the embedding that the read uses has just been removed; try again");
     }
+    return name;
   }
 
   /** Which rows have the vector of that name; none if the name is unknown. */

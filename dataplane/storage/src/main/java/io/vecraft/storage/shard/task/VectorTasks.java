@@ -123,8 +123,7 @@ final class VectorTasks {
       throw new VecraftException(
           ErrorCode.INVALID_ARGUMENT, "limit or ef of the task is out of range", "limit");
     }
-    String name = task.getQuery().getVector().getName();
-    state.requireEmbedding(name);
+    String name = state.requireEmbedding(task.getQuery().getVector().getName());
     Optional<Filter> filter =
         task.hasFilter() ? Optional.of(WireFilters.fromWire(task.getFilter())) : Optional.empty();
     if (task.getQuery().hasExamples()) {
