@@ -36,6 +36,7 @@ class OpenApiTest {
   private static final Set<ErrorCode> INTERNAL = Set.of(ErrorCode.MOVED, ErrorCode.NOT_LEADER);
   private static final Set<String> WITHOUT_BODY =
       Set.of(
+          "POST /v1/archive/rekey",
           "POST /v1/codes",
           "POST /v1/collections/{collection}/compact",
           "PUT /v1/groups/{group}/members/{member}");

@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Multimaps;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.PolledJobs;
 import io.vecraft.common.error.ErrorCode;
@@ -48,6 +49,8 @@ public final class ArchiveRewrites {
   private final Cache<Set<String>, Set<String>> clean =
       CacheBuilder.newBuilder().maximumSize(4).expireAfterAccess(Duration.ofDays(1)).build();
 
+  private final Cache<String, ErasureFinding> firstFound =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofDays(1)).build();
   private final Cache<String, Obstacle> obstacles =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofDays(1)).build();
 
@@ -100,10 +103,7 @@ public final class ArchiveRewrites {
     Set<String> known = clean.asMap().computeIfAbsent(findings.erasures(), _ -> new HashSet<>());
     var pass = new ErasurePass(archive, erasures, known, retention::requireResponsible);
     if (cleaning.getMode() != Cleaning.Mode.REMOVE) {
-      return pass.inspect(true).stream()
-          .map(one -> obstacle(one.getErasure()).map(Obstacle::finding).orElse(one))
-          .distinct()
-          .toList();
+      return explained(pass.inspect(true));
     }
     if (findings.erasures().stream()
         .anyMatch(id -> obstacle(id).map(last -> last.retry.passed()).orElse(true))) {
@@ -137,6 +137,25 @@ public final class ArchiveRewrites {
     }
     // Only an inspection finds the archive clean.
     return findings.waiting(Findings.IN_PROGRESS).list();
+  }
+
+  /** Names the obstacles. One is tried again at once when other objects are found than before. */
+  private List<ErasureFinding> explained(List<ErasureFinding> found) {
+    Multimaps.index(found, ErasureFinding::getErasure)
+        .asMap()
+        .forEach((id, all) -> {
+          ErasureFinding first = all.iterator().next();
+          if (!first.equals(firstFound.asMap().put(id, first))) {
+            obstacles
+                .asMap()
+                .computeIfPresent(
+                    id, (_, last) -> new Obstacle(last.finding, Deadline.afterMillis(0)));
+          }
+        });
+    return found.stream()
+        .map(one -> obstacle(one.getErasure()).map(Obstacle::finding).orElse(one))
+        .distinct()
+        .toList();
   }
 
   private Optional<Obstacle> obstacle(String erasure) {

@@ -152,8 +152,13 @@ public final class SnapshotCommand implements Runnable {
       out.line("Settings are not restored: add those of the original, such as --issuers and TLS.");
       out.line("The start writes a new first key to %s.", data.resolve("admin.key"));
       out.line(
-          "Restored. Start it with: vecraft standalone --data %s --archive %s --require-keys",
-          ShellWords.quoted(data.toString()), ShellWords.quoted(source.from));
+          "Restored. Start it with: vecraft standalone --data %s --archive %s%s --require-keys",
+          ShellWords.quoted(data.toString()),
+          ShellWords.quoted(source.from),
+          source
+              .keyFile
+              .map(file -> " " + KeyFileOption.NAME + " " + ShellWords.quoted(file.toString()))
+              .orElse(""));
       return ExitCodes.OK;
     }
 
