@@ -5,6 +5,7 @@ import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.serve.KeyFileOption;
 import io.vecraft.program.failure.UsageException;
 import java.nio.file.Path;
 import java.util.Optional;

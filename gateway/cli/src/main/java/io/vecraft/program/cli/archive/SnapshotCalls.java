@@ -13,6 +13,7 @@ import io.vecraft.program.cli.arguments.Moments;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.serve.KeyFileOption;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.rest.ApiException;

@@ -16,6 +16,7 @@ import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.cli.serve.KeyFileOption;
 import io.vecraft.program.failure.ShellWords;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.engine.ImportTarget;

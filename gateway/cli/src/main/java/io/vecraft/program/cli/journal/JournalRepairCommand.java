@@ -1,9 +1,9 @@
 package io.vecraft.program.cli.journal;
 
 import io.vecraft.program.assembly.ArchiveSettings;
-import io.vecraft.program.cli.archive.KeyFileOption;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.serve.KeyFileOption;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.recovery.OfflineRepair;
 import java.nio.file.Path;

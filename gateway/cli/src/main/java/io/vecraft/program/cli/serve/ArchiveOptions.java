@@ -1,7 +1,6 @@
 package io.vecraft.program.cli.serve;
 
 import io.vecraft.program.assembly.ArchiveSettings;
-import io.vecraft.program.cli.archive.KeyFileOption;
 import io.vecraft.program.failure.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package io.vecraft.program.cli.serve;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.EngineLimit;
-import io.vecraft.program.cli.archive.KeyFileOption;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.role.StorageProcess;

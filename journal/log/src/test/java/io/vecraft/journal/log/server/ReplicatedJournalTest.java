@@ -8,6 +8,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi.TailListener;
+import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
@@ -18,16 +19,31 @@ import io.vecraft.journal.log.raft.RaftMember;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
+import io.vecraft.proto.journal.Cleaning;
+import io.vecraft.proto.journal.Erase;
 import io.vecraft.proto.journal.FindReuseRequest;
 import io.vecraft.proto.journal.GetOffsetRequest;
+import io.vecraft.proto.journal.JournalCleaningRequest;
+import io.vecraft.proto.journal.JournalCleaningResponse;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PartitionNeed;
 import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.proto.journal.PendingErasure;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.RaiseFeatureLevel;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.SealSegment;
 import io.vecraft.proto.journal.TailRequest;
 import io.vecraft.proto.journal.TraceRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +52,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -390,5 +407,72 @@ final class ReplicatedJournalTest {
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFLICT));
     start("c");
     append(Appends.open(1, 0));
+  }
+
+  @Test
+  @Tag("last_tier")
+  void erasedContentsLeaveTheSegmentsAndConsensusLogsOfAllReplicas() throws IOException {
+    var level = RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.DOCUMENTS);
+    append(Appends.of("", Operation.newBuilder().setRaiseFeatureLevel(level).build()));
+    Operation.Builder secret = Appends.upsert(1, 0, "a", 16).toBuilder();
+    secret.getUpsertBuilder().setText("qqsecret");
+    assertThat(append(Appends.of("refused", secret.build())).getFirst().hasFailure()).isTrue();
+    AppendResult last = append(Appends.open(1, 0), Appends.of("w", secret.build())).getLast();
+    assertThat(filesWith("qqsecret").toString()).contains("/raft/", "/partition-");
+    PendingErasure erasure =
+        Erasures.begun(
+            Erase.newBuilder().setId("e").setCollectionId(1).addIds("a").build(), last.getStamp());
+    var request =
+        JournalCleaningRequest.newBuilder()
+            .putLastOffsets(DATA, last.getOffset())
+            .setCleaning(Cleaning.newBuilder().addErasures(erasure).setMode(Cleaning.Mode.REMOVE));
+    List<JournalCleaner> cleaners =
+        nodes.values().stream()
+            .map(node ->
+                node.cleaner(
+                    _ -> PartitionNeed.newBuilder().setOffset(Long.MAX_VALUE).build(),
+                    () -> Duration.ZERO))
+            .toList();
+
+    await()
+        .atMost(Duration.ofSeconds(90))
+        .untilAsserted(() -> {
+          var all = JournalCleaningResponse.newBuilder();
+          cleaners.forEach(
+              one -> all.mergeFrom(one.inspect(request.setNow(clock.ask().join()).build())));
+          cleaners.forEach(one ->
+              one.inspect(
+                  JournalCleaningRequest.newBuilder().putAllPurge(all.getPurgeMap()).build()));
+          if (all.getSealCount() > 0) {
+            append(
+                Appends.of(
+                    "", Operation.newBuilder().setSealSegment(SealSegment.newBuilder()).build()));
+          }
+          assertThat(all.getFindingsList()).isEmpty();
+        });
+
+    assertThat(filesWith("qqsecret")).isEmpty();
+    String restarted = follower();
+    nodes.get(restarted).close();
+    start(restarted);
+    long next = append(Appends.write("later", 1, 0)).getFirst().getOffset();
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> status(nodes.get(restarted), DATA).getLastOffset() == next);
+  }
+
+  private List<Path> filesWith(String text) throws IOException {
+    var found = new ArrayList<Path>();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          found.add(file);
+        }
+      }
+    } catch (NoSuchFileException | UncheckedIOException e) {
+      // A checkpoint has renamed a file.
+      return filesWith(text);
+    }
+    return found;
   }
 }

@@ -1,4 +1,4 @@
-package io.vecraft.program.cli.archive;
+package io.vecraft.program.cli.serve;
 
 import java.nio.file.Path;
 import java.util.Optional;
@@ -8,9 +8,9 @@ import picocli.CommandLine.Option;
 public final class KeyFileOption {
 
   /** For groups of options, which take no mixin. */
-  static final String NAME = "--archive-key-file";
+  public static final String NAME = "--archive-key-file";
 
-  static final String HELP = "Keys of an encrypted archive, from 'vecraft archive keygen'.";
+  public static final String HELP = "Keys of an encrypted archive, from 'vecraft archive keygen'.";
 
   @Option(names = NAME, paramLabel = "FILE", description = HELP)
   public Optional<Path> file = Optional.empty();
