@@ -50,7 +50,7 @@ def query(formula: Any, defaults: Any = None) -> m.FormulaQuery:
 
 
 def assert_alike(clients: Clients, asked: Any, **options: Any) -> None:
-    options = {"prefetch": PREFETCHES, "limit": 30} | options
+    options = {"prefetch": PREFETCHES, "limit": 30, **options}
     ours, theirs = (
         {point.id: point.score for point in client.query_points(NAME, asked, **options).points}
         for client in clients

@@ -74,7 +74,8 @@ function QualityView({ scope }) {
     };
     const started = { place, form, body };
     last.set(started);
-    const answer = await scope.read("evaluate", body);
+    // The usual parser keeps the digits of each "value", as facets need it; these are only measures.
+    const answer = await scope.read("evaluate", body, undefined, JSON.parse);
     if (last.get() === started) last.set({ ...started, answer });
   });
   return html`<div class="stack">
