@@ -141,7 +141,7 @@ def test_a_file_that_cannot_be_indexed_is_named_and_keeps_its_record(
         "binary.txt": (bytes(range(256)), "not text"),
         "binary.py": (bytes(range(256)), "not text"),
         "russian.txt": ("Привет, мир".encode("cp1251"), "name its encoding"),
-        "large.txt": ("word " * 300_000, "the server refuses it"),
+        "large.txt": ("word " * 300_000, "raise the server's limits"),
         "huge.txt": ("a" * (17 << 20), "the limit is 16,777,216"),
     }
     good = {".pdf": pdf("good"), ".docx": word()}

@@ -65,5 +65,5 @@ def _guessed(content: bytes) -> tuple[str, str]:
         return text, f"it is UTF-8 with {damaged:,} damaged characters"
     text = content.decode("cp1252", errors="replace")
     if "\ufffd" in text or _OTHER_SCRIPT.search(content):
-        raise ValueError("it is not UTF-8; name its encoding, such as cp1251 or shift_jis")
+        raise ValueError("it is not UTF-8; name its encoding, such as cp1251 or cp932")
     return text, "it is not UTF-8, and was read as cp1252; name the encoding if that is wrong"

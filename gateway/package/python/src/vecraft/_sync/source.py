@@ -98,7 +98,10 @@ class Source:
                 # Its vectors may exceed a request.
                 return self.write([replace(records[0], vector=None, passages=None)])
             if len(records) == 1:
-                return {records[0].metadata["path"]: f"the server refuses it: {error.message}"}
+                reason = f"the server refuses it: {error.message}"
+                if error.code == "limit_exceeded":
+                    reason += "; split the file, or raise the server's limits of text and metadata"
+                return {records[0].metadata["path"]: reason}
             half = len(records) // 2
             return self.write(records[:half]) | self.write(records[half:])
         if result.undecided:

@@ -28,7 +28,7 @@ export function Passages({ scope, hit }) {
   const { passages = [] } = hit;
   const [chosen, choose] = useState(/** @type {HitPassage | null} */ (null));
   const title = textIn(hit, scope.layout.title) || hit.id;
-  return html`<p class="excerpt text" dir="auto"><${Marked} ...${passages[0]} /></p>
+  return html`<p class="excerpt whole text" dir="auto"><${Marked} ...${passages[0]} /></p>
     <p class="row small">
       <span class="muted">In the document:</span>
       ${passages.map((passage) => html`<button type="button" class="link" onClick=${() => choose(passage)}>${placeOf(passage)}</button>`)}
