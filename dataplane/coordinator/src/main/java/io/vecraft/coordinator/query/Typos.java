@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,6 +46,11 @@ final class Typos {
 
   /** A word, and in how many fields it is plain. */
   private record Suspect(Plain word, long records, int fields) {
+    /** The records that must have its correction. */
+    long needed() {
+      return COMMONER_BY * records + 1;
+    }
+
     Suspect and(Suspect other) {
       return new Suspect(word, records + other.records, fields + other.fields);
     }
@@ -93,7 +99,9 @@ final class Typos {
     }
     var task = SpellingsTask.newBuilder();
     query.getFieldsList().forEach(f -> task.addFields(f.toBuilder().clearTerms().clearGroups()));
-    suspects.stream().map(s -> s.word.spelling()).distinct().forEach(task::addWords);
+    task.putAllWords(
+        suspects.stream()
+            .collect(Collectors.toMap(s -> s.word.spelling(), Suspect::needed, Math::max)));
     rounds.askAll(ShardTask.newBuilder().setSpellings(task), found -> then.accept(choose(found)));
   }
 
@@ -111,7 +119,7 @@ final class Typos {
     for (Suspect suspect : suspects) {
       sums.values().stream()
           .filter(near -> near.getWord().equals(suspect.word.spelling()))
-          .filter(near -> near.getRecords() > COMMONER_BY * suspect.records)
+          .filter(near -> near.getRecords() >= suspect.needed())
           .min(BEST_FIRST)
           .ifPresent(near -> chosen.put(suspect.word, near.getSpelling()));
     }

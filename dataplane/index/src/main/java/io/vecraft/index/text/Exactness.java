@@ -23,7 +23,7 @@ final class Exactness {
   private static final int SPELT = 1;
   private static final int IN_A_ROW = 2;
 
-  private record Field(FieldNames names, Clause phrase, List<String> spellings) {}
+  private record Field(FieldNames names, Clause phrase, List<Term> spellings) {}
 
   private final TextView view;
   private final Runnable check;
@@ -49,14 +49,14 @@ final class Exactness {
   private void add(FieldNames names, List<Piece> all) {
     List<Piece> pieces = Words.withoutPairedCharacters(all, true);
     pieces.removeIf(piece -> piece.kind() == Piece.Kind.LOOSE);
-    List<String> spellings = new ArrayList<>();
+    List<Term> spellings = new ArrayList<>();
     for (Piece piece : pieces) {
       if (!piece.spelling().isEmpty()) {
-        spellings.add(piece.spelling());
+        spellings.add(new Term(names.spellings(), piece.spelling()));
       }
     }
     // Long words are rare, so most rows are decided by the first one.
-    spellings.sort((a, b) -> b.length() - a.length());
+    spellings.sort((a, b) -> b.bytes().length - a.bytes().length);
     fields.add(new Field(names, Clause.inOrder(pieces), spellings));
   }
 
@@ -100,8 +100,8 @@ final class Exactness {
   }
 
   private boolean isSpelt(Field field, int row) {
-    for (String spelling : field.spellings) {
-      if (at(row, new Term(field.names.spellings(), spelling), PostingsEnum.NONE) == null) {
+    for (Term spelling : field.spellings) {
+      if (at(row, spelling, PostingsEnum.NONE) == null) {
         return false;
       }
     }

@@ -1,7 +1,6 @@
 package io.vecraft.index.text;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,10 +9,8 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.automaton.Automaton;
 import org.apache.lucene.util.automaton.CompiledAutomaton;
 import org.apache.lucene.util.automaton.LevenshteinAutomata;
-import org.apache.lucene.util.automaton.Operations;
 
 /**
  * Finds the spellings that a word may be a typo of. An edit inserts, removes or replaces a letter,
@@ -31,21 +28,30 @@ public final class NearSpellings {
 
   private NearSpellings() {}
 
-  /** All of them, because the best of one shard need not be the best of all. */
+  /**
+   * All that can win, because the best of one shard need not be the best of all.
+   *
+   * @param enough if so many records have a spelling within one edit, none with two can win, and
+   *     the costly search for those is left out
+   */
   public static List<Near> of(
-      String word, List<IndexedField> fields, TextView view, VisibleRows visible) {
+      String word, long enough, List<IndexedField> fields, TextView view, VisibleRows visible) {
     var automata = new LevenshteinAutomata(word, /* withTranspositions= */ true);
-    Automaton oneEdit = automata.toAutomaton(1);
-    boolean isLong = word.codePointCount(0, word.length()) >= TWO_EDITS_FROM_LETTERS;
-    var near = new CompiledAutomaton(isLong ? automata.toAutomaton(2) : oneEdit, true, false);
-    List<Near> found = new ArrayList<>();
-    TextView.unchecked(() -> count(near, fields, view, visible))
-        .forEach((spelling, records) -> {
-          if (records > 0 && !spelling.equals(word)) {
-            found.add(new Near(spelling, Operations.run(oneEdit, spelling) ? 1 : 2, records));
-          }
-        });
-    return found;
+    int editsMax = word.codePointCount(0, word.length()) >= TWO_EDITS_FROM_LETTERS ? 2 : 1;
+    Map<String, Near> found = new TreeMap<>();
+    for (int edits = 1; edits <= editsMax; edits++) {
+      var near = new CompiledAutomaton(automata.toAutomaton(edits), true, false);
+      Map<String, Long> counts = TextView.unchecked(() -> count(near, fields, view, visible));
+      for (Map.Entry<String, Long> count : counts.entrySet()) {
+        if (count.getValue() > 0 && !count.getKey().equals(word)) {
+          found.putIfAbsent(count.getKey(), new Near(count.getKey(), edits, count.getValue()));
+        }
+      }
+      if (found.values().stream().anyMatch(spelling -> spelling.records >= enough)) {
+        break;
+      }
+    }
+    return List.copyOf(found.values());
   }
 
   private static Map<String, Long> count(

@@ -182,15 +182,25 @@ class ForgivingSearchTest {
 
   @Test
   void aRareWordIsATypoOfAFarCommonerOneButAWordOfAnotherFieldIsNone() {
-    create("rare", "{'text_fields':{'text':{},'title':{}}}", "borow", "cast", "cast", "cast");
+    create(
+        "rare",
+        "{'text_fields':{'text':{},'title':{}}}",
+        "borow",
+        "cast",
+        "cast",
+        "cast",
+        "notebuuk",
+        "notebouk");
     for (int i = 0; i < 11; i++) {
       assertThat(found(search("rare", "borow", ""))).isEqualTo("0");
       ok(
           "POST",
           "rare/vectors",
-          "{'vectors':[{'id':'t%d','metadata':{'title':'borrow cost'}}]}".formatted(i));
+          "{'vectors':[{'id':'t%d','metadata':{'title':'borrow cost notebook'}}]}".formatted(i));
     }
     assertThat(found(search("rare", "borow", ",'k':2"))).isEqualTo("0 t0 borow=borrow");
+    assertThat(found(search("rare", "notebuuk", ",'k':1"))).isEqualTo("4 notebuuk=notebook");
+    assertThat(found(search("rare", "notebouq", ""))).isEqualTo("5 notebouq=notebouk");
     assertThat(found(search("rare", "cast", ""))).isEqualTo("1 2 3");
   }
 

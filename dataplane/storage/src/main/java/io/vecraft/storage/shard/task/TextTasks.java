@@ -124,9 +124,10 @@ final class TextTasks {
     VisibleRows visible = visibleRows();
     var found = FoundSpellings.newBuilder();
     try (TextView view = view(fields)) {
-      for (String word : task.getWordsList()) {
+      for (String word : task.getWordsMap().keySet()) {
         state.text().check(deadline);
-        for (NearSpellings.Near near : NearSpellings.of(word, indexed, view, visible)) {
+        for (NearSpellings.Near near :
+            NearSpellings.of(word, task.getWordsOrThrow(word), indexed, view, visible)) {
           found
               .addEntriesBuilder()
               .setWord(word)
