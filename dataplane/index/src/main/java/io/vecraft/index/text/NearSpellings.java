@@ -19,6 +19,9 @@ import org.apache.lucene.util.automaton.LevenshteinAutomata;
 public final class NearSpellings {
   private static final int TWO_EDITS_FROM_LETTERS = 8;
 
+  /** Building the automaton of one edit counts as so many postings; two edits count fourfold. */
+  private static final long AUTOMATON = 20_000;
+
   /**
    * A spelling of visible records.
    *
@@ -40,6 +43,7 @@ public final class NearSpellings {
     int editsMax = word.codePointCount(0, word.length()) >= TWO_EDITS_FROM_LETTERS ? 2 : 1;
     Map<String, Near> found = new TreeMap<>();
     for (int edits = 1; edits <= editsMax; edits++) {
+      visible.spend().accept(AUTOMATON * edits * edits);
       var near = new CompiledAutomaton(automata.toAutomaton(edits), true, false);
       Map<String, Long> counts = TextView.unchecked(() -> count(near, fields, view, visible));
       for (Map.Entry<String, Long> count : counts.entrySet()) {
@@ -61,6 +65,8 @@ public final class NearSpellings {
     for (LeafReaderContext leaf : view.leaves()) {
       for (IndexedField field : fields) {
         Terms spellings = leaf.reader().terms(view.names(field).spellings());
+        // The automaton visits each spelling once at most.
+        visible.spend().accept(spellings == null ? 0 : spellings.size());
         TermsEnum dictionary = spellings == null ? TermsEnum.EMPTY : near.getTermsEnum(spellings);
         for (BytesRef term = dictionary.next(); term != null; term = dictionary.next()) {
           String spelling = term.utf8ToString();

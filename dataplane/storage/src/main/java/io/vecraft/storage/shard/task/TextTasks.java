@@ -118,14 +118,12 @@ final class TextTasks {
   }
 
   FoundSpellings spellings(SpellingsTask task) {
-    limit.requireNone();
     List<RankingQuery.Terms> fields = task.getFieldsList().stream().map(TextTasks::terms).toList();
     List<IndexedField> indexed = fields.stream().map(RankingQuery.Terms::field).toList();
     VisibleRows visible = visibleRows();
     var found = FoundSpellings.newBuilder();
     try (TextView view = view(fields)) {
       for (String word : task.getWordsMap().keySet()) {
-        state.text().check(deadline);
         for (NearSpellings.Near near :
             NearSpellings.of(word, task.getWordsOrThrow(word), indexed, view, visible)) {
           found
