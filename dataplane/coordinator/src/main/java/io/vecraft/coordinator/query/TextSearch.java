@@ -94,6 +94,7 @@ final class TextSearch implements Source.Search {
   }
 
   private TextQuery analysed() {
+    String typed = words.strip();
     var built = TextQuery.newBuilder();
     var terms = new HashMap<Analysis, List<String>>();
     fields.forEach((name, definition) -> {
@@ -102,8 +103,8 @@ final class TextSearch implements Source.Search {
           built.addFieldsBuilder().setField(name).setDefinition(definition);
       field.addAllTerms(terms.computeIfAbsent(analysis, this::terms));
       wording.in(analysis).groups().forEach(group -> field.addGroups(Wording.message(group)));
-      if (definition.getSpellings() && words.length() <= TYPED_LENGTH_MAX) {
-        built.setTyped(words);
+      if (definition.getSpellings() && typed.length() <= TYPED_LENGTH_MAX) {
+        built.setTyped(typed);
       }
     });
     if (matchAll) {
