@@ -103,7 +103,7 @@ def test_the_example_follows_the_changes_of_a_folder(
 
     (tmp_path / ".vecraft").symlink_to(folder)
     filler = "The committee met and took no decision.\n\n" * 60
-    (tmp_path / "long.md").write_text(filler + "The boiler is serviced in October.\n")
+    (tmp_path / "long.md").write_text(filler + "The boiler is serviced in October.\n" * 60)
     (tmp_path / "old.txt").write_text("Cats sleep all day")
 
     found, _ = search("heating maintenance")
