@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clusters that are all equally far from each other, and larger than an insert's candidates. */
+@Tag("last_tier")
 class SeparateClustersTest {
   private static final int DIMENSION = 64;
   private static final int CLUSTERS = 100;

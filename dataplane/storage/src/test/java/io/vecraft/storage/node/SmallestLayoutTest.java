@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that has no room for the exact values and the payloads of its shard. */
-@Tag("default_tier")
+@Tag("last_tier")
 class SmallestLayoutTest {
   private static final int DIMENSION = 2_048;
   private static final int COUNT = 12_000;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The searches that a server sends to itself. */
-@Tag("default_tier")
+@Tag("last_tier")
 class WarmingTest {
   private static final Duration BUDGET = Duration.ofSeconds(1);
   private static final float[] QUERY = {1, 1};

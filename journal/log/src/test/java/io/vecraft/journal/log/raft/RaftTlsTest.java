@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that prove themselves to each other. */
-@Tag("default_tier")
+@Tag("last_tier")
 final class RaftTlsTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =
