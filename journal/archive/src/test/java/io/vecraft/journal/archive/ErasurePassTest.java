@@ -269,6 +269,26 @@ final class ErasurePassTest {
   }
 
   @Test
+  void aPatchThatIsStillBeingEmbeddedWhenThePassBeginsIsErasedToo() throws IOException {
+    try (var journal = new RandomJournal(new Random(1))) {
+      journal.create();
+      long version = write(journal, "upsert {id: 't/a' metadata: '{}'}");
+      archive(journal);
+      long late =
+          write(
+              journal,
+              "upsert {id: 't/a' metadata: '{}' precondition {if_version: " + version + "}}");
+      archive(journal);
+      Erase erase = Erase.newBuilder().setId("e").setCollectionId(3).addIds("t/a").build();
+      erased.add(Erasures.begun(erase, late - 2).toBuilder().setCleaningStamp(late - 1).build());
+
+      assertThat(pass().remove()).isEmpty();
+
+      assertThat(contents()).isEmpty();
+    }
+  }
+
+  @Test
   void whatAnEarlierUploadStoresAfterThePassIsFoundAndDamageBlocks() throws IOException {
     try (var journal = new RandomJournal(new Random(1))) {
       refusedPatch(journal);

@@ -5,6 +5,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Embed;
 import io.vecraft.proto.journal.Erase;
 import io.vecraft.proto.journal.EraseScope;
@@ -25,6 +26,12 @@ import java.util.stream.Stream;
  * precondition and position, so conditions on its record are decided as before. Immutable.
  */
 public final class Blanks {
+
+  /**
+   * The largest timeout of a request. For so long after an erasure, a gateway may still write the
+   * whole record that it had read before, to embed the text of a patch.
+   */
+  private static final long REQUEST_MS_MAX = 3_600_000;
 
   private final Erasures erasures;
   private final Supplier<ListMultimap<Target, Erasures>> byTarget = Suppliers.memoize(this::index);
@@ -90,7 +97,8 @@ public final class Blanks {
         .filter(one ->
             one.getErase().getScope() == EraseScope.ERASE_COLLECTION
                 || one.getCleaningStamp() == 0
-                || stamp <= one.getCleaningStamp())
+                || stamp <= one.getCleaningStamp()
+                || Stamp.millis(stamp) <= Stamp.millis(one.getErase().getUpTo()) + REQUEST_MS_MAX)
         .map(one -> one.getErase().getId());
   }
 
