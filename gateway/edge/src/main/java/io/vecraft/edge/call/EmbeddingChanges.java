@@ -119,10 +119,13 @@ public final class EmbeddingChanges {
     CollectionDefinition definition = collection.getDefinition();
     Embedding base = Embedding.all(definition).getLast();
     // The same local model keeps its stored settings, but passages are only had by naming them.
+    // A resource inherits nothing: its operator would remove a standby with the former name again.
     EmbeddingProviders.Completed completed =
         providers.complete(
             over(base.json(), asked),
-            EmbeddingRules.settings(base.json()).without(PASSAGES).toString(),
+            definition.getOwner().isEmpty()
+                ? EmbeddingRules.settings(base.json()).without(PASSAGES).toString()
+                : "",
             deadline);
     String json = completed.json();
     warnings.addAll(completed.warnings());

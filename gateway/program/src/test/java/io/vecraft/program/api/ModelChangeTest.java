@@ -380,6 +380,21 @@ class ModelChangeTest {
 
   @Test
   @Tag("last_tier")
+  void theStandbyOfAResourceInheritsNoSetting() {
+    String owner = "X-Collection-Owner: team/owned";
+    String model = "'provider':'onnx','model':'maker/tiny'";
+    server.send("PUT", "owned", "{'embedding':{%s,'query_prefix':'a '}}".formatted(model), owner);
+
+    JsonNode is =
+        server.send(
+            "PATCH", "owned", "{'standby_embedding':{%s,'passages':true}}".formatted(model), owner);
+
+    assertThat(is.at("/embedding/query_prefix").textValue()).as("%s", is).isEqualTo("a ");
+    assertThat(is.at("/standby_embedding/query_prefix").textValue()).isEmpty();
+  }
+
+  @Test
+  @Tag("last_tier")
   void grpcPreparesSwitchesAndDrops() {
     server.create("grpc", PLAIN);
     server.write("grpc", "a", "apple");
