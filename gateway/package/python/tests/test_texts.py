@@ -20,6 +20,7 @@ from vecraft_client import (
     UnavailableError,
     VecraftClient,
     VecraftWarning,
+    _batches,
     _upload,
     upload,
 )
@@ -122,6 +123,25 @@ def test_own_vectors_stay_in_a_copy_with_the_same_model(make: Make) -> None:
     records["bank"].metadata["text"] = "edited"
     new.upload(records.values())
     assert [record.vector for record in new.get(["cat", "bank"])] == [own, served("edited")]
+
+
+def test_the_copy_of_a_short_text_has_its_passage_and_follows_a_patch(make: Make) -> None:
+    old, new = make("served", passages=True), make("served", passages=True)
+    old.upload(ROWS)
+    new.upsert(old.scroll())
+    assert new.get("cat").passages == old.get("cat").passages != []
+    new.patch("cat", {"text": "Dogs"})
+    assert new.get("cat").vector == served("Dogs")
+
+
+@pytest.mark.parametrize(("passages", "requests"), [(False, 1), (True, 2)])
+def test_much_text_takes_several_requests_only_with_passages(
+    make: Make, monkeypatch: pytest.MonkeyPatch, passages: bool, requests: int
+) -> None:
+    monkeypatch.setattr(_batches, "TEXT_BYTES", 50)
+    notes = make("hashing", passages=passages)
+    notes.upsert(ROWS)
+    assert len({notes.get(row["id"]).version for row in ROWS}) == requests
 
 
 def test_a_table_with_the_vectors_of_another_model_gets_a_warning_for_one_text(

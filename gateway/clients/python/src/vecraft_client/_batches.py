@@ -10,9 +10,18 @@ from typing import Any
 
 from . import _values, _vectors
 from ._bare import bare_record
-from ._copies import Copies
+from ._copies import Copies, has_passages
 from ._rows import records_of
-from ._writes import Records, Upsert, is_packed, record_of, refuses_packed, unpacked, upsert_json
+from ._writes import (
+    VECTOR_PREFIX,
+    Records,
+    Upsert,
+    is_packed,
+    record_of,
+    refuses_packed,
+    unpacked,
+    upsert_json,
+)
 from .errors import InvalidValueError, VecraftError
 from .models import BatchResult, Collection, DeleteResult
 
@@ -24,6 +33,8 @@ PART_ITEMS = 2_000
 PART_BYTES = 8 << 20
 #: A cluster takes 16 MiB for one partition, which a few records above this size reach.
 LARGE_BYTES = 64 << 10
+#: Of the records that are embedded in passages, whose vectors are larger than their texts.
+TEXT_BYTES = 1 << 20
 
 _REQUEST_ID_CHARS = 128
 _INDEX = re.compile(r"^(vectors|ids)\[(\d+)\]")
@@ -78,6 +89,10 @@ def after(error: VecraftError, request_id: str, records: int, done: str) -> None
     error.request_id = request_id
     error.message += f"; {records} records were {done} before"
     error.args = (error.message,)
+
+
+def _text_bytes(record: bytes) -> int:
+    return len(record) if not record.startswith(VECTOR_PREFIX) and b'"text":' in record else 0
 
 
 class _NotDescribedError(Exception):
@@ -138,7 +153,7 @@ class RecordParts:
         return self._refused
 
     def _counted(self, encoded: Iterator[bytes | None]) -> Iterator[list[bytes] | None]:
-        for part in self._cut(encoded):
+        for part in self._for_passages(self._cut(encoded)):
             if part is None:
                 yield None
                 continue
@@ -149,6 +164,23 @@ class RecordParts:
                 yield from self._counted(map(unpacked, part))
             else:
                 self.done += len(part)
+
+    def _for_passages(self, parts: Iterator[list[bytes] | None]) -> Iterator[list[bytes] | None]:
+        """Cuts parts with much text again, if the collection has passages."""
+        for part in parts:
+            if part is None or len(part) == 1 or sum(map(_text_bytes, part)) <= TEXT_BYTES:
+                yield part
+                continue
+            if not self._described:
+                yield None
+            first = size = 0
+            if has_passages(self._target):
+                for index, more in enumerate(map(_text_bytes, part)):
+                    if size and size + more > TEXT_BYTES:
+                        yield part[first:index]
+                        first, size = index, 0
+                    size += more
+            yield part[first:]
 
     @staticmethod
     def _cut(encoded: Iterator[bytes | None]) -> Iterator[list[bytes] | None]:

@@ -36,6 +36,12 @@ def _model(collection: Collection | None) -> Json | None:
     return deciding | {"dimension": collection.dimension}
 
 
+def has_passages(collection: Collection | None) -> bool:
+    """Whether a write to it makes passages, for the serving embedding or the standby."""
+    raw = collection.raw if collection else {}
+    return any("passages" in (raw.get(name) or {}) for name in ("embedding", "standby_embedding"))
+
+
 class Origins:
     """Marks the records of one scroll with the model of their collection."""
 
@@ -80,9 +86,12 @@ class Copies:
         return text if target and _model(target) and not target.vectors else None
 
     def text_for_foreign_vector(self, record: Any) -> str | None:
-        """Of a record whose vector is of another model, of an earlier text, or one of many."""
-        if len(getattr(record, "_passages", ())) > 1 and _model(self._describe()):
-            return _text(record.metadata)
+        """Of a record whose vector is of another model, of an earlier text, or of a passage."""
+        if passages := getattr(record, "_passages", ()):
+            target = self._describe()
+            # Even an only passage would count as the caller's own vector, and outlive its text.
+            if has_passages(target) or (len(passages) > 1 and _model(target)):
+                return _text(record.metadata)
         origin: _Origin | None = getattr(record, "_origin", None)
         if origin is None or record.vector is None:
             return None

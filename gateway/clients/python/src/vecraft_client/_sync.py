@@ -254,7 +254,7 @@ class Operations(AccessOperations):
         ``text``; its other fields are metadata. A table of pandas has them as columns.
 
         More records than one request can have (10,000, or 64 MiB) are sent in several, in order:
-        each of them is written or refused for itself.
+        each of them is written or refused for itself. With passages, one has 1 MiB of texts.
 
         Each record has a separate outcome: see ``conflicts`` and ``undecided`` of the result.
         ``ack="applied"`` answers once eventual reads see it too.
