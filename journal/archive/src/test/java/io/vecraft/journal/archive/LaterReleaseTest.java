@@ -61,9 +61,10 @@ class LaterReleaseTest {
             write().setUpsert(upsert().setExpiresAtMs(1))),
         arguments(
             DATA,
-            "an operation of feature level 9",
+            "an operation of feature level " + (FeatureLevels.SUPPORTED + 1),
             Operation.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(9))));
+                .setRaiseFeatureLevel(
+                    RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.SUPPORTED + 1))));
   }
 
   @ParameterizedTest(name = "{1} in partition {0}")
