@@ -84,6 +84,15 @@ public final class Eraser {
     ByteString digest = context.digest(request.digest());
     if (log.find(id).isEmpty()) {
       Erase erase = preview(context, request, warnings);
+      if (request
+          .idsHash()
+          .filter(hash -> !hash.equals(ErasureRequest.hashOfIds(erase)))
+          .isPresent()) {
+        throw new VecraftException(
+            ErrorCode.CONFLICT,
+            "the records that match have changed since the preview, so nothing is erased; begin again",
+            "ids_hash");
+      }
       if (request.filter().isPresent() && erase.getIdsCount() == 0) {
         throw new VecraftException(
             ErrorCode.RECORD_NOT_FOUND,

@@ -5,6 +5,7 @@ import static io.vecraft.program.failure.ShellWords.quoted;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.journal.api.TenantQuotas;
+import io.vecraft.journal.archive.ArchivedErasures;
 import io.vecraft.program.cli.archive.PastServer;
 import io.vecraft.program.cli.archive.SnapshotCommand;
 import io.vecraft.program.cli.arguments.Moments;
@@ -98,6 +99,8 @@ final class CollectionRestoreCommand extends ClientCommand {
     var ofCollection = new Past(past.archive(), to, past.cluster(), Optional.of(collection));
     try (PastServer archived = PastServer.start(data, ofCollection)) {
       moment = archived.moment().toString();
+      ArchivedErasures.lost(past.point())
+          .ifPresent(lost -> commandLine().getErr().println("warning: " + lost));
       records = copy(archived.api(), api, name);
     }
     if (connection.json) {

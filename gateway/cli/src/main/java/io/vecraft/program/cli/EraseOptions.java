@@ -50,8 +50,9 @@ final class EraseOptions {
       notes.line("Nothing was erased. To erase without a question, add --yes.");
       return ExitCodes.FAILURE;
     }
-    // The name may stand for another collection by the time of the answer.
+    // By now the name may stand for another collection, and the filter match other records.
     body.set("collection_id", preview.path("collection_id"));
+    body.set("ids_hash", preview.path("ids_hash"));
     JsonNode erasure = api.post(ErasureCommand.PATH, body);
     String id = erasure.path("id").asText();
     (json ? notes : out).line("Erasure %s hides %s.", id, ErasureCommand.target(erasure));

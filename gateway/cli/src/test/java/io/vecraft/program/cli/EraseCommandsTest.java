@@ -67,7 +67,11 @@ class EraseCommandsTest {
   }
 
   private String run(int exitCode, String line, String typed) {
-    System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
+    return run(exitCode, line, new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private String run(int exitCode, String line, InputStream typed) {
+    System.setIn(typed);
     var printed = new StringWriter();
     var out = new PrintWriter(printed, true);
     int exit =
@@ -133,5 +137,26 @@ class EraseCommandsTest {
           .hasMessageContaining("calls of tenant a");
       assertThat(client.erase("docs", EraseSpec.ids(List.of("b"))).records()).isEqualTo(1);
     }
+  }
+
+  @Test
+  void aFilterErasesNoRecordThatThePreviewHasNotCounted() {
+    start(1);
+    run(0, "collection create docs --dimension=2");
+    try (VecraftClient client = VecraftClient.builder().endpoint(endpoint()).build()) {
+      client.insert("docs", Upsert.of("shown", new float[] {1, 2}).with("n", 1));
+      var late =
+          new ByteArrayInputStream("erase\n".getBytes(StandardCharsets.UTF_8)) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+              client.insert("docs", Upsert.of("late", new float[] {1, 2}).with("n", 1));
+              return super.read(into, offset, length);
+            }
+          };
+      assertThat(run(ExitCodes.CONFLICT, "erase docs --filter n=1", late))
+          .contains("1 record in docs", "changed since the preview");
+    }
+    assertThat(run(0, "erasure list")).contains("no erasure");
+    assertThat(run(0, "erase docs --filter n=1", "erase\n")).contains("hides 2 records");
   }
 }

@@ -42,6 +42,11 @@ public final class ErasureBody {
               (p, v) -> p.filter = Optional.of(v),
               "The records that match now; the filter is not stored")
           .field(
+              "ids_hash",
+              Types.STRING,
+              (p, v) -> p.idsHash = Optional.of(v),
+              "From a preview: if the filter matches other ids by now, the erasure is refused")
+          .field(
               "scope",
               Types.choice("tenant", "collection"),
               (p, v) -> p.scope = Optional.of(v),
@@ -60,6 +65,7 @@ public final class ErasureBody {
   private Optional<Filter> filter = Optional.empty();
   private Optional<String> scope = Optional.empty();
   private String reason = "";
+  private Optional<String> idsHash = Optional.empty();
 
   private ErasureBody() {}
 
@@ -99,6 +105,7 @@ public final class ErasureBody {
         EraseScope.valueOf("ERASE_" + scope.orElse("records").toUpperCase(Locale.ROOT)),
         ids.map(given -> checks.ids(given, "ids")).orElse(List.of()),
         filter,
-        reason);
+        reason,
+        idsHash);
   }
 }

@@ -6,8 +6,10 @@ import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.Read;
+import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.edge.embedding.Rerankers;
 import io.vecraft.edge.limits.Gate;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.query.QueryTree;
@@ -46,7 +48,7 @@ record RerankedReads(
 
   private QueryAnswer reranked(QuerySpec spec) {
     long began = System.nanoTime();
-    CollectionDefinition collection = definition(spec.collection());
+    CollectionDefinition collection = definition(spec.collection(), spec.options());
     var reranked = new TreeMap<Integer, RerankedTree>();
     var trees = new ArrayList<>(spec.trees());
     for (int i = 0; i < trees.size(); i++) {
@@ -94,13 +96,17 @@ record RerankedReads(
         pages, found.consistency(), (System.nanoTime() - began) / 1_000, warnings);
   }
 
-  /** Another gateway may have added the reranker a moment ago. */
-  private CollectionDefinition definition(String name) {
-    return catalogs
-        .current()
-        .resolve(name)
-        .filter(known -> known.getDefinition().hasReranker())
-        .orElseGet(() -> catalogs.refresh().requireResolved(name))
-        .getDefinition();
+  /**
+   * With the embedding of the read. Another gateway may have just added the reranker or standby.
+   */
+  private CollectionDefinition definition(String name, ReadOptions options) {
+    CollectionDefinition present =
+        catalogs
+            .current()
+            .resolve(name)
+            .filter(known -> known.getDefinition().hasReranker() && !options.standby())
+            .orElseGet(() -> catalogs.refresh().requireResolved(name))
+            .getDefinition();
+    return Standby.seenAt(present, options.asOf().orElse(Long.MAX_VALUE), options.standby());
   }
 }

@@ -10,6 +10,7 @@ import static io.vecraft.edge.response.Formats.TIME;
 import static io.vecraft.edge.response.Formats.choice;
 import static io.vecraft.edge.response.Formats.list;
 
+import io.vecraft.coordinator.write.ErasureRequest;
 import io.vecraft.coordinator.write.ErasureStatus;
 import io.vecraft.coordinator.write.ErasureStatus.Place;
 import io.vecraft.edge.call.ErasureService;
@@ -72,6 +73,10 @@ public final class ErasureResponses {
       new ResponseTable<Preview>("ErasurePreview")
           .include(TARGET, Preview::erase)
           .field("ids", TEXTS.about("The first of the ids that are named or match"), Preview::ids)
+          .field(
+              "ids_hash",
+              TEXT.about("Stands for all those ids"),
+              p -> ErasureRequest.hashOfIds(p.erase()))
           .field(
               "archived",
               BOOL.about("False: the older journal records of all collections are lost"),

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -316,6 +318,23 @@ class RerankApiTest {
             assertThat(call.at("/documents/0").asText())
                 .contains("The cat sleeps.")
                 .hasSizeLessThan(600));
+  }
+
+  @Test
+  void aStandbyIsRerankedAsItWillBeOnceItServes() {
+    String filler = "Nothing of interest stands here. ".repeat(40);
+    create(remote("service"), ",'embedding':{'provider':'hashing'}", filler + "The cat sleeps.");
+    ok("PATCH ~", "{'standby_embedding':{'provider':'hashing','passages':{'tokens':64}}}");
+    JsonNode ready =
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(2))
+            .pollInSameThread()
+            .until(() -> ok("GET ~", ""), is -> is.at("/standby/ready").asBoolean());
+    search("'rerank':true,'standby':true");
+    ok("PATCH ~", "{'embedding':" + ready.get("standby_embedding") + "}");
+    search("'rerank':true");
+    assertThat(RECEIVED.get(0)).isEqualTo(RECEIVED.get(1));
+    assertThat(search("'rerank':true,'standby':true").path("warnings")).isEmpty();
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.archive.ArchivedErasures;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.Fork;
@@ -121,6 +122,11 @@ public final class DatabaseRestore {
   /** Says so if the archive lacks audit events of the moment. */
   public Optional<String> lostAudit() {
     return journal.lostAudit();
+  }
+
+  /** Says so if the archive may lack erasures that the restore would have to repeat. */
+  public Optional<String> lostErasures() {
+    return ArchivedErasures.lost(point);
   }
 
   /** Names of the collections. */

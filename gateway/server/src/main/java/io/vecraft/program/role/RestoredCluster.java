@@ -88,6 +88,7 @@ final class RestoredCluster {
     LOG.info("the journal is restored");
     restore.pausedExpiry().ifPresent(LOG::warn);
     restore.lostAudit().ifPresent(LOG::warn);
+    restore.lostErasures().ifPresent(LOG::warn);
   }
 
   /** Reports how far it is, now and then. */

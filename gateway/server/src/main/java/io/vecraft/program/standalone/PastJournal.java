@@ -8,8 +8,10 @@ import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.archive.ArchivedErasures;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.EndedClock;
+import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
@@ -60,7 +62,9 @@ final class PastJournal implements ServedJournal {
   }
 
   static PastJournal open(Past past, StandaloneConfig config, CloseStack opened) {
-    ArchivedJournal all = past.journal(past.point());
+    RecoverablePoint point = past.point();
+    ArchivedJournal all = past.journal(point);
+    ArchivedErasures.lost(point).ifPresent(LOG::warn);
     ArchivedJournal journal = past.collection().map(all::withRecordsOf).orElse(all);
     ScratchDirectory scratch = opened.add(ScratchDirectory.create(config.dataDirectory()));
     return new PastJournal(

@@ -18,17 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The erasures in archived records of SYSTEM, pending and finished. Not thread-safe. */
 public final class ArchivedErasures {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ArchivedErasures.class);
-
   private final Map<String, PendingErasure> begun = new LinkedHashMap<>();
   private final Map<String, Long> cleaning = new HashMap<>();
   private final Set<String> finished = new HashSet<>();
+  private Optional<String> damage = Optional.empty();
 
   ArchivedErasures() {}
 
@@ -40,10 +37,39 @@ public final class ArchivedErasures {
       try {
         objects.read(name).ifPresent(object -> object.records().forEach(erasures::add));
       } catch (VecraftException e) {
-        LOG.warn("erasures may be missing: {}", e.reason());
+        erasures.damage = Optional.of(e.reason());
       }
     }
     return erasures;
+  }
+
+  /** Whether erasures may follow a point: after a gap in SYSTEM, or in a later incarnation. */
+  static boolean mayFollow(RecoverablePoint point) {
+    ClusterArchive archive = point.archive();
+    return point.isBeforeSystemGap()
+        || archive.incarnations().stream()
+            .anyMatch(one -> one.incarnation() > archive.incarnation());
+  }
+
+  /** Says so if the moments up to a point may be restored without a later erasure. */
+  public static Optional<String> lost(RecoverablePoint point) {
+    var causes = new ArrayList<String>();
+    if (point.isBeforeSystemGap()) {
+      causes.add("the archive has a gap in SYSTEM");
+    }
+    if (mayFollow(point)) {
+      of(point.archive()).damage().ifPresent(causes::add);
+    }
+    return causes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "erased records may be back, because %s. Repeat the erasures that began after %s"
+                .formatted(String.join(", and ", causes), point.instant()));
+  }
+
+  /** Names one of the objects that could not be read, and may have further erasures. */
+  public Optional<String> damage() {
+    return damage;
   }
 
   /** Takes records in any order, also twice. */

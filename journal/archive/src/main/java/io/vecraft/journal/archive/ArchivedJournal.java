@@ -143,11 +143,8 @@ public final class ArchivedJournal implements JournalApi {
 
   /** Its erasures, and those that follow a gap in SYSTEM or the end of its incarnation. */
   private ArchivedErasures erasures() {
-    ClusterArchive archive = point.archive();
-    if (point.isBeforeSystemGap()
-        || archive.incarnations().stream()
-            .anyMatch(one -> one.incarnation() > archive.incarnation())) {
-      return ArchivedErasures.of(archive);
+    if (ArchivedErasures.mayFollow(point)) {
+      return ArchivedErasures.of(point.archive());
     }
     var erasures = new ArchivedErasures();
     partition(Partitions.SYSTEM)

@@ -217,6 +217,21 @@ class ArchiveFaultsTest {
   }
 
   @Test
+  void aRestoreSaysThatItMayMissErasuresInAGapOrADamagedObject() {
+    write(30);
+    int offset = journal.logs.get(Partitions.SYSTEM).size() + 1;
+    IntStream.range(0, 8).forEach(i -> journal.replaceCollections());
+    write(1);
+    assertThat(ArchivedErasures.lost(point())).isEmpty();
+    lose(Partitions.SYSTEM, offset);
+    assertThat(ArchivedErasures.lost(point()).orElseThrow())
+        .contains("erased records may be back", "gap in SYSTEM");
+    String last = new DatabaseObjects(cluster()).withRecords(p -> p == Partitions.SYSTEM).getLast();
+    store.objects.put(last, new byte[0]);
+    assertThat(ArchivedErasures.lost(point()).orElseThrow()).contains(last);
+  }
+
+  @Test
   void aTailThatFailsSaysSo() throws Exception {
     long moment = write(1);
     var fault = new InternalError("planted");

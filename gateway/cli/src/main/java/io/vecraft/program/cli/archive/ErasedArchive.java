@@ -35,8 +35,11 @@ public final class ErasedArchive {
             .orElseThrow(() ->
                 new VecraftException(
                     ErrorCode.NOT_FOUND,
-                    "%s does not know erasure %s: the id is wrong, or this copy is older and may have all its contents"
-                        .formatted(source.from, id)));
+                    "%s does not know erasure %s: the id is wrong, or this copy is older and may have all its contents%s"
+                        .formatted(
+                            source.from,
+                            id,
+                            erasures.damage().map(why -> "; also, " + why).orElse(""))));
     var read = new AtomicLong();
     Runnable progress =
         () -> {

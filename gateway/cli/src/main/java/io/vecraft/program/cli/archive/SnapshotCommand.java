@@ -189,6 +189,9 @@ public final class SnapshotCommand implements Runnable {
       restore
           .lostAudit()
           .ifPresent(lost -> spec.commandLine().getErr().println("warning: " + lost));
+      restore
+          .lostErasures()
+          .ifPresent(lost -> spec.commandLine().getErr().println("warning: " + lost));
       return restore;
     }
   }

@@ -124,14 +124,15 @@ public final class EncryptedStore implements ObjectStore {
     if (Envelope.keyId(object).equals(Optional.of(key))) {
       return false;
     }
-    put(
-        name,
+    byte[] content =
         opened(name, object)
             .orElseThrow(() ->
                 new VecraftException(
                     ErrorCode.DATA_DAMAGED,
                     "the object %s of the archive is damaged: it cannot be decrypted"
-                        .formatted(name))));
+                        .formatted(name)));
+    // Not the marker's key: a node with the keys in another order may change that for a moment.
+    store.put(name, Envelope.seal(name, content, key, require(key, "the archive")));
     return true;
   }
 

@@ -48,7 +48,7 @@ public interface ObjectStore extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Writes an object again unless it has the present {@link #key}; returns whether it did. */
+  /** Writes an object again with that key, unless it has it; returns whether it did. */
   default boolean rekey(String name, String key) {
     return false;
   }

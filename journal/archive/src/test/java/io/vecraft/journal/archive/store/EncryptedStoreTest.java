@@ -108,6 +108,17 @@ final class EncryptedStoreTest {
   }
 
   @Test
+  void aRekeyKeepsItsKeyWhileAnotherNodeAdoptsTheFormerOne() throws IOException {
+    String second = ArchiveKeys.generate(keys).ids().getFirst();
+    store.adoptFirstKey("test");
+    Path reversed = Files.write(directory.resolve("reversed"), Files.readAllLines(keys).reversed());
+    new EncryptedStore(raw, Optional.of(reversed)).adoptFirstKey("test");
+    assertThat(store.rekey("a", second)).isTrue();
+    Files.writeString(keys, Files.readAllLines(keys).getFirst());
+    assertThat(store.get("a")).isEqualTo(TEXT);
+  }
+
+  @Test
   void aKeyFileMayComeFromAnyEditorAndIsNeverQuoted() throws IOException {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keys)))
         .isEqualTo("rw-------");
