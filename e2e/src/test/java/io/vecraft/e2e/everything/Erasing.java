@@ -90,7 +90,7 @@ final class Erasing {
                   .allMatch(marked(List.of(mark)).toString()::contains));
     }
 
-    api.ok("PATCH", "/collections/marked", "{\"shards\":3}");
+    api.ok("PATCH", "/collections/marked", "{\"shards\":4}");
     List<String> erasures = erase();
     assertThat(records(api)).isEqualTo(snapshots.get("second"));
     post(MIXED, "/collections/marked/vectors", "{'vectors':[%s]}", plain("again"));
@@ -120,6 +120,10 @@ final class Erasing {
               Clock.WINDOW.toSeconds(), name.equals("texts") ? texts : vectors));
     }
     post(MIXED, "/collections/marked/vectors", "{'vectors':[%s]}", plain("kept"));
+    // A shard with one tenant is not split.
+    for (int i = 0; i < 8; i++) {
+      post("neighbour" + i, "/collections/marked/vectors", "{'vectors':[%s]}", plain("kept"));
+    }
   }
 
   private static String plain(String id) {
