@@ -97,6 +97,10 @@ final class Erasing {
     List<JsonNode> left = records(api);
     assertThat(left).hasSize(snapshots.get("second").size() + 1);
     disturb(erasures.getFirst());
+    // A node that has lent a checkpoint needs the journal for five minutes of real time.
+    api.happensWithin(
+        Duration.ofMinutes(5),
+        () -> isDoneOrJumps(api.get("/erasures/" + erasures.getFirst()).ok()));
     erasures.forEach(id -> await(id, this::isDoneOrJumps));
 
     assertThat(marked(marks())).as("files with a mark").isEmpty();

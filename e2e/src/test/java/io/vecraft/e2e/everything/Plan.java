@@ -64,9 +64,14 @@ import java.util.TreeSet;
  * @param before the maintenance before the restore, in the order in which it begins
  * @param restores whether the database is replaced by a restore of its archive
  * @param after the maintenance after it
+ * @param erases whether the run ends with erasures
  */
 record Plan(
-    List<Feature> features, List<Maintenance> before, boolean restores, List<Maintenance> after) {
+    List<Feature> features,
+    List<Maintenance> before,
+    boolean restores,
+    List<Maintenance> after,
+    boolean erases) {
   /** Every feature of data. The first is in every seed. */
   private static List<Feature> allFeatures() {
     return List.of(
@@ -140,6 +145,7 @@ record Plan(
    *
    * <p>The number of the seed decides what a few seeds in a row must not miss by chance: every
    * fourth has all features, every eighth is three times as long, and every second has a restore.
+   * Two of four end with erasures, for which the default tier has no time.
    */
   static Plan draw(long seed, Dice dice, Server server) {
     boolean whole = seed == nextWithAllFeatures(seed);
@@ -163,7 +169,11 @@ record Plan(
                 .toList());
     int restore = 1 + dice.nextInt(steps.size() - 1);
     return new Plan(
-        features, steps.subList(0, restore), restores, steps.subList(restore, steps.size()));
+        features,
+        steps.subList(0, restore),
+        restores,
+        steps.subList(restore, steps.size()),
+        seed % 4 == 3 || seed % 4 == 0);
   }
 
   static long nextWithAllFeatures(long seed) {

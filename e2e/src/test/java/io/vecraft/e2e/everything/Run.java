@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  *   <li>Clients use the features of the plan, while two threads work through its maintenance.
  *   <li>In between, the database may be replaced by the restore of a snapshot.
  *   <li>The model judges every answer, and a last read of all records.
+ *   <li>Marked records may be {@linkplain Erasing erased}.
  *   <li>Nothing but the serving replicas may remain, nothing after the collections are dropped, and
  *       no thread after the server is closed. The log has no error that the faults do not explain.
  * </ol>
@@ -83,6 +84,11 @@ final class Run {
       Database.COLLECTIONS.forEach(name -> database.create(name, dice));
       underClients();
       finish();
+      if (plan.erases()) {
+        note("Erasure begins");
+        new Erasing(database, dice).run();
+        evidence.add(Erasing.EVIDENCE);
+      }
     });
     api.close();
     note("the server stops");
