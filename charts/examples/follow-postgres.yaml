@@ -60,6 +60,8 @@ spec:
             - {name: VECRAFT_HOST, value: 0.0.0.0}
             - {name: VECRAFT_PORT, value: "9002"}
             - {name: JAVA_TOOL_OPTIONS, value: -Xmx512m}
+            # The follower skips a changed row that exceeds its heap. The image would exit, and meet the row again.
+            - {name: _JAVA_OPTIONS, value: "-XX:-ExitOnOutOfMemoryError"}
           ports:
             - {name: metrics, containerPort: 9002}
           # No liveness probe: the follower retries by itself, and a restart mends nothing.

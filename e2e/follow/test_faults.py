@@ -134,6 +134,29 @@ def test_a_late_marker_keeps_no_lock(shop):
     assert "PostgreSQL:" not in shop.log().replace("PostgreSQL: another follower", "")
 
 
+def test_a_partition_that_is_attached_during_a_round_is_not_published_as_copied(shop):
+    shop.sql("""
+        CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
+        CREATE TABLE one PARTITION OF t FOR VALUES IN (1);
+        CREATE TABLE two (id int PRIMARY KEY); INSERT INTO two VALUES (2)""")
+    shop.follow()
+    shop.wait()
+    sender = shop.slot("active_pid")
+    awaits_marker = f"""
+        SELECT 1 FROM pg_stat_activity
+        WHERE datname = '{shop.name}' AND state = 'idle in transaction' AND query ~ 'sha256'"""
+    os.kill(sender, signal.SIGSTOP)
+    try:
+        shop.sql("INSERT INTO t VALUES (1)")
+        until(lambda: shop.sql(awaits_marker))
+        shop.sql("ALTER TABLE t ATTACH PARTITION two FOR VALUES IN (2)")
+        lsn = shop.lsn()
+    finally:
+        os.kill(sender, signal.SIGCONT)
+    at = shop.client.wait_for_lsn(shop.name, lsn, timeout=TIMEOUT_S)
+    assert set(shop.records(at)) == {"1", "2"}
+
+
 def test_after_losing_its_slot_it_writes_only_what_differs(private_shop):
     shop = private_shop
     before = followed(shop)
@@ -187,7 +210,7 @@ def test_while_vecraft_is_away_postgres_stops_and_a_restore_heals(programs, host
         assert shop.slot("active_pid") == sender
         postgres.stop()
         postgres.start()
-        host.run("snapshot", "restore", "early", "--from", "archive", "--data", "new")
+        host.run("snapshot", "restore", "--to", "early", "--from", "archive", "--data", "new")
         shop.server = host.start(data="new")
         assert written(before, shop.assert_equal()) == {"1", "3"}
 

@@ -194,8 +194,8 @@ def test_columns_of_pgvector(server, tmp_path):
 
 @pytest.fixture
 def service():
-    """The URL of an embedding service, and the texts that it was sent."""
-    texts = []
+    """The URL of an embedding service, the texts that it was sent, and a switch for 401."""
+    texts, revoked = [], threading.Event()
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
@@ -204,7 +204,7 @@ def service():
             vectors = [[len(text), len(asked["model"])] for text in asked["input"]]
             data = [{"index": i, "embedding": vector} for i, vector in enumerate(vectors)]
             body = json.dumps({"data": data}).encode()
-            self.send_response(200)
+            self.send_response(401 if revoked.is_set() else 200)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)
@@ -212,13 +212,13 @@ def service():
     Handler.protocol_version = "HTTP/1.1"
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as listening:
         threading.Thread(target=listening.serve_forever).start()
-        yield f"http://127.0.0.1:{listening.server_port}/v1", texts
+        yield f"http://127.0.0.1:{listening.server_port}/v1", texts, revoked
         listening.shutdown()
 
 
 @pytest.mark.last_tier
 def test_only_changed_passages_are_embedded_also_while_the_model_changes(service, postgres, host):
-    url, texts = service
+    url, texts, revoked = service
     model = {"provider": "openai", "url": url, "model": "a", "dimension": 2}
     options = ["--text", "title,body", "--embedding", json.dumps(model)]
     with closing(Shop(postgres, host.start("--embedding-url", url), host.directory)) as shop:
@@ -238,6 +238,13 @@ def test_only_changed_passages_are_embedded_also_while_the_model_changes(service
         shop.sql("UPDATE t SET body = body || '.' WHERE id = 3")
         shop.wait()
         assert 1 <= len(texts) <= 2
+
+        revoked.set()
+        shop.sql("UPDATE t SET title = 'blue' WHERE id = 1")
+        until(lambda: "HTTP status 401" in shop.log())
+        assert "is refused" not in shop.log() and shop.client.count(shop.name) == 3
+        revoked.clear()
+        assert shop.records()["1"]["vector"] == [len("blue\nshoes"), 1]
 
         shop.server.call("PATCH", shop.path, {"standby_embedding": model | {"model": "bb"}})
         shop.sql("UPDATE t SET title = 'green' WHERE id = 1")

@@ -263,7 +263,7 @@ final class Records {
     try {
       results = calls.write(pairs.getFirst().key.tenant(), kind, items);
     } catch (ApiException e) {
-      if (!REFUSALS.contains(e.code()) || kind.equals("delete")) {
+      if (!REFUSALS.contains(e.code()) || isAboutModel(e) || kind.equals("delete")) {
         throw e;
       }
       // One row refuses the whole request.
@@ -285,6 +285,14 @@ final class Records {
             409, "conflict", "somebody else has written the record " + pairs.get(i).key, "", "");
       }
     }
+  }
+
+  /** A revoked key or a missing model is an invalid argument too, but no fault of the row. */
+  private static boolean isAboutModel(ApiException failure) {
+    return failure
+        .field()
+        .map(Set.of("embedding", "url", "api_key_ref")::contains)
+        .orElse(String.valueOf(failure.getMessage()).startsWith("model "));
   }
 
   private void refuse(Pair pair, ApiException cause, Map<Key, Refusals.Refusal> refused) {

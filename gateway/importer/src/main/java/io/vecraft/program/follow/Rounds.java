@@ -119,7 +119,7 @@ final class Rounds {
             + rows.table.name
             + " IN ACCESS SHARE MODE");
     Snapshot snapshot = Snapshot.take(sql);
-    if (!rows.table.fingerprint(sql, position.text("slot")).equals(position.text("fingerprint"))) {
+    if (isAltered()) {
       return false;
     }
     marker = stream.mark();
@@ -156,9 +156,17 @@ final class Rounds {
     return store(whole);
   }
 
+  private boolean isAltered() throws SQLException {
+    return !rows.table.fingerprint(sql, position.text("slot")).equals(position.text("fingerprint"));
+  }
+
   /** Stores the position, and publishes it if the collection is {@code whole}. */
-  private boolean store(boolean whole) {
+  private boolean store(boolean whole) throws SQLException {
     long resume = stream.resumeLsn();
+    // The stream has gone on since the snapshot, and has no keys for DDL or for a new partition.
+    if (whole && isAltered()) {
+      return false;
+    }
     long asOf =
         whole ? Math.max(position.confirm(), Math.max(position.version(), records.lastWrite())) : 0;
     if (!records.calls.describe().path("id").asText().equals(position.text("collection_id"))) {
