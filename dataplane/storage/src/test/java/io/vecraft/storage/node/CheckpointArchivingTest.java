@@ -13,9 +13,12 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.ArchivedCheckpoint;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Erase;
+import io.vecraft.proto.journal.FinishErasure;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.ReportErasure;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
@@ -54,6 +57,7 @@ class CheckpointArchivingTest {
   private CollectionState collection;
   private ShardId shard;
   private int partition;
+  private int newNodes;
   private volatile String problem = "";
   private volatile long firstOffset = 1;
 
@@ -129,7 +133,7 @@ class CheckpointArchivingTest {
   private boolean isTaken(int records) {
     StorageNode node =
         prepare(
-            config("new-" + nodes.size()).withArchiving(CheckpointArchiving.from(List.of(archive))),
+            config("new-" + newNodes++).withArchiving(CheckpointArchiving.from(List.of(archive))),
             new Reported());
     assertThat(count(node)).isEqualTo(records);
     return node.lastCheckpoint(shard).isPresent();
@@ -237,6 +241,41 @@ class CheckpointArchivingTest {
           archive.manifests.set(0, bad.build());
           assertThat(isTaken(RECORDS - 1)).as(what).isFalse();
         });
+  }
+
+  /** No erasure deletes the checkpoints of an ancestor, whose manifests know only its own ones. */
+  @Test
+  void aCheckpointFromBeforeTheCleaningOfItsCollectionIsNotTaken() {
+    uploader();
+    archive.manifests.set(0, awaitUpload().toBuilder().setErasedUpTo(Stamp.INFINITY).build());
+    erase(journal.create("other", 2, 1, Map.of()));
+    assertThat(isTaken(RECORDS)).as("after an erasure in another collection").isTrue();
+    erase(collection);
+    assertThat(isTaken(RECORDS - 1)).as("with the erased record").isFalse();
+
+    closeNodes();
+    archive.manifests.clear();
+    write(RECORDS, RECORDS + 1);
+    prepare(uploading("later"), new Reported()).begin();
+    awaitUpload();
+
+    assertThat(isTaken(RECORDS)).as("from after the erasure").isTrue();
+  }
+
+  private void erase(CollectionState of) {
+    String id = "e" + of.getId();
+    system(
+        Operation.newBuilder()
+            .setErase(Erase.newBuilder().setId(id).setCollectionId(of.getId()).addIds("r0")));
+    journal.write(of, journal.delete(of, "r0"), "r0");
+    system(
+        Operation.newBuilder()
+            .setReportErasure(ReportErasure.newBuilder().setId(id).setBeginsCleaning(true)));
+    system(Operation.newBuilder().setFinishErasure(FinishErasure.newBuilder().setId(id)));
+  }
+
+  private void system(Operation.Builder operation) {
+    journal.append(Partitions.SYSTEM, List.of(operation.build()));
   }
 
   @Test

@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invariant: whatever is wrong with an archive or a checkpoint, the result is a verified
  * checkpoint that the journal continues, or none. The caller then replays the journal.
+ *
+ * <p>Invariant: it is not from before an erasure began to clean its collection. The archive of an
+ * ancestor keeps such checkpoints, and their {@code erased_up_to} is about the ancestor's erasures.
  */
 public final class CheckpointDownloads {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointDownloads.class);
@@ -58,6 +61,7 @@ public final class CheckpointDownloads {
   private final List<CheckpointArchive> sources;
   private final String cluster;
   private final long incarnation;
+  private final LastCleanings cleanings = new LastCleanings();
   private final Map<CheckpointSummary, Deadline> damaged = new ConcurrentHashMap<>();
   private final Map<CheckpointArchive, Deadline> away = new ConcurrentHashMap<>();
 
@@ -128,9 +132,12 @@ public final class CheckpointDownloads {
             away.containsKey(source) ? List.of() : source.list(shard.collectionId(), shard.shard());
         Map<Integer, Long> condensed =
             listed.isEmpty() ? Map.of() : retried(() -> condensed(sources.indexOf(source)));
+        long cleaned =
+            listed.isEmpty() ? 0 : retried(() -> cleanings.of(journal, shard.collectionId()));
         listed.stream()
             .filter(archived -> !damaged.containsKey(archived.getSummary()))
             .flatMap(archived -> candidate(source, archived, shard).stream())
+            .filter(one -> one.manifest().stamp() >= cleaned)
             .filter(one ->
                 retried(
                     () -> points.continues(collection, one.manifest(), one.archived(), condensed)))
