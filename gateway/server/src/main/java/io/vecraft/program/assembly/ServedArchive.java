@@ -225,7 +225,7 @@ public final class ServedArchive implements ArchiveApi {
   @Override
   public void deleteSnapshot(DeleteSnapshotRequest request, Deadline deadline) {
     answer(archive -> {
-      new Snapshots(archive).delete(request.getName());
+      rewrites.deleting(() -> new Snapshots(archive).delete(request.getName()));
       return request;
     });
   }

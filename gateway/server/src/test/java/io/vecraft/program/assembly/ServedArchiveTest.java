@@ -10,8 +10,10 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.ArchiveHealer;
+import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.store.DirectoryStore;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.catalog.Partitions;
@@ -23,8 +25,10 @@ import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.ArchivedSnapshot;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
+import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -33,6 +37,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +55,8 @@ class ServedArchiveTest {
   private QuorumClock clock;
   private JournalServer journal;
   private Archiver archiver;
+  private ArchiveRetention retention;
+  private ArchiveHealer healer;
   private ServedArchive archive;
 
   @BeforeEach
@@ -62,12 +70,11 @@ class ServedArchiveTest {
                 clock));
     write("w");
     archiver = opened.add(archiver(partition -> true));
-    var retention =
+    retention =
         settings()
             .retention(this::cluster, Duration.ZERO, Duration.ZERO, () -> true, MachineTime.SYSTEM);
     var rules = new ArchiveHealer.Rules(Duration.ZERO, Duration.ofHours(1), Optional.empty());
-    var healer =
-        new ArchiveHealer(archiver, this::cluster, () -> new PinnedShards(List::of), rules);
+    healer = new ArchiveHealer(archiver, this::cluster, () -> new PinnedShards(List::of), rules);
     archive =
         new ServedArchive(
             this::cluster, archiver, opened.add(retention), opened.add(healer).start(), clock);
@@ -142,6 +149,42 @@ class ServedArchiveTest {
     }
     isLate(
         CreateSnapshotRequest.newBuilder().setName("s").setRequestId("r").setStamp(moment).build());
+  }
+
+  @Test
+  void aSnapshotThatIsDeletedWhileARekeyRewritesItStaysDeleted() throws Exception {
+    Deadline deadline = Deadline.afterMillis(60_000);
+    cluster().add(new Snapshot("s", clock.ask().join(), Optional.empty(), "r"));
+    var request = DeleteSnapshotRequest.newBuilder().setName("s").build();
+    var deleted = new FutureTask<>(() -> archive.deleteSnapshot(request, deadline), true);
+    var deleter = new Thread(deleted);
+    var store = new DirectoryStore(directory.resolve("archive"));
+    InvocationHandler rewriting =
+        (_, method, arguments) -> {
+          if (method.getName().equals("rekey")
+              && arguments[0] instanceof String name
+              && name.endsWith("/s")) {
+            byte[] content = store.get(name);
+            deleter.start();
+            Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> deleted.isDone() || deleter.getState() == Thread.State.WAITING);
+            store.put(name, content);
+          }
+          return method.getName().equals("key")
+              ? Optional.of("k")
+              : method.invoke(store, arguments);
+        };
+    var keyed =
+        (ObjectStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, rewriting);
+    archive =
+        new ServedArchive(
+            () -> Archive.at(keyed, "test").cluster("c", 1), archiver, retention, healer, clock);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> archive.rekey(deadline).getDone());
+    deleted.get(1, TimeUnit.MINUTES);
+    assertThat(cluster().snapshotNames()).isEmpty();
   }
 
   @Test

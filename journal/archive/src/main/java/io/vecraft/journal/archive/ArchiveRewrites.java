@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Runs the passes that replace objects, for erasures and for a new key, in the process that leads
@@ -44,6 +45,9 @@ public final class ArchiveRewrites {
       new PolledJobs<>("archive-erasure", List::isEmpty);
   private final PolledJobs<String, Long> rekeys = new PolledJobs<>("archive-rekey", _ -> false);
   private final AtomicLong rekeyed = new AtomicLong();
+
+  /** Held from the reading of an object to its writing. Fair, so a delete waits for only one. */
+  private final ReentrantLock rekeying = new ReentrantLock(true);
 
   /** The objects that were found clean, by the erasures that they were inspected for. */
   private final Cache<Set<String>, Set<String>> clean =
@@ -215,7 +219,18 @@ public final class ArchiveRewrites {
     return rekeyed.get();
   }
 
+  /** Runs a delete at a moment when no rekey is about to write the object back. */
+  public void deleting(Runnable delete) {
+    rekeying.lock();
+    try {
+      delete.run();
+    } finally {
+      rekeying.unlock();
+    }
+  }
+
   private boolean rekeyOne(ObjectStore store, String name, String key) {
+    rekeying.lock();
     try {
       boolean changed = store.rekey(name, key);
       rekeyed.incrementAndGet();
@@ -225,6 +240,8 @@ public final class ArchiveRewrites {
         throw e;
       }
       return false;
+    } finally {
+      rekeying.unlock();
     }
   }
 }
