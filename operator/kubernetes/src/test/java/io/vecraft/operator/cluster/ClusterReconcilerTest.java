@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole passes against an API server without controllers. */
 class ClusterReconcilerTest {
@@ -126,6 +128,27 @@ class ClusterReconcilerTest {
       assertThat(variables(workload)).contains("VECRAFT_REQUIRE_CERTIFICATE_ROLES");
     }
     assertThat(variables(ETCD)).doesNotContain("VECRAFT_REQUIRE_CERTIFICATE_ROLES");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3_600})
+  void onlyTheGatewaysGetTheIntervalOfErasures(int seconds) {
+    pass(cluster(", erasureIntervalSeconds: " + seconds));
+    var gateway = kubernetes.find("/deployments/main-gateway").getFirst();
+    assertThat(gateway.at("/spec/template/spec/containers/0/args").toString())
+        .contains("\"--erasure-interval-s=" + seconds + "\"");
+    assertThat(workloads()).containsOnlyOnce("--erasure-interval-s");
+  }
+
+  /** An earlier release does not know the option. */
+  @Test
+  void noProcessGetsAnIntervalOfErasuresByDefault() {
+    pass(cluster(""));
+    assertThat(workloads()).contains("main-gateway").doesNotContain("--erasure-interval-s");
+  }
+
+  private String workloads() {
+    return List.of(kubernetes.find("/deployments/"), kubernetes.find("/statefulsets/")).toString();
   }
 
   @Test
