@@ -341,24 +341,27 @@ public final class AsyncOperations {
       String collection, Iterable<? extends Upsert> records, WriteOptions options) {
     String requestId = options.idOrNew();
     AtomicInteger written = new AtomicInteger();
+    AtomicInteger sent = new AtomicInteger();
+    Function<List<byte[]>, CompletableFuture<BatchResult>> write =
+        some -> {
+          String id = RecordParts.requestId(requestId, sent.incrementAndGet());
+          return batch(collection, some, written.get(), options.requestId(id))
+              .thenApply(result -> {
+                written.addAndGet(some.size());
+                return result;
+              });
+        };
+    PassageLookup lookup = new PassageLookup(this, collection);
     return later(() ->
             InOrder.run(
                 new RecordParts(records, limits),
                 part ->
-                    batch(
-                            collection,
-                            part.records(),
-                            part.before(),
-                            options.requestId(part.requestId(requestId)))
-                        .thenApply(result -> {
-                          written.addAndGet(part.records().size());
-                          return result;
-                        })))
+                    part.requests(lookup).thenCompose(all -> InOrder.run(all.iterator(), write))))
         .handle((results, failure) -> {
           if (failure != null) {
             throw Failure.ofPart(failure, written.get(), written.get(), requestId);
           }
-          return BatchResult.joined(results, requestId);
+          return BatchResult.joined(results.stream().flatMap(List::stream).toList(), requestId);
         });
   }
 

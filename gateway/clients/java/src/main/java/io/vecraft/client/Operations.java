@@ -249,9 +249,9 @@ public abstract class Operations {
   /**
    * Writes records. Each of them has a separate outcome: see {@link BatchResult#conflicts}.
    *
-   * <p>Up to 10,000 records and 64 MiB are one request. More are sent in several, one after the
-   * other, and an error says how many records were written before it. {@link #upload(String,
-   * Stream, UploadOptions)} is faster for many records.
+   * <p>Up to 10,000 records and 64 MiB are one request; with passages, up to 1 MiB of text. More
+   * are sent in several, one after the other, and an error says how many records were written
+   * before it. {@link #upload(String, Stream, UploadOptions)} is faster for many records.
    */
   public BatchResult upsert(
       String collection, Iterable<? extends Upsert> records, WriteOptions options) {

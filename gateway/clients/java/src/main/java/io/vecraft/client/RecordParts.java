@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Records as JSON, in parts of one request each. What fits into one request stays in one. An id may
@@ -19,15 +20,16 @@ final class RecordParts implements Iterator<RecordParts.Part> {
   /** A cluster takes 16 MiB for one partition, which a few records above this size reach. */
   private static final int LARGE_BYTES = 64 << 10;
 
+  /** Of one request with passages, whose vectors are larger than their texts. */
+  private static final int TEXT_BYTES = 1 << 20;
+
   private final Iterator<? extends Upsert> records;
   private final Limits limits;
   private final Map<String, Integer> indexes = new HashMap<>();
-  private final Deque<byte[]> waiting = new ArrayDeque<>();
+  private final Deque<Encoded> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private long largeBytes;
   private boolean isSplit;
-  private int parts;
-  private int handedOut;
 
   /**
    * The size of requests.
@@ -41,22 +43,42 @@ final class RecordParts implements Iterator<RecordParts.Part> {
     static final Limits OF_THE_SERVER = new Limits(10_000, (64L << 20) - 1_024, 2_000, 8L << 20);
   }
 
-  /**
-   * The records of one request.
-   *
-   * @param number from 1
-   * @param before the number of records in the parts before it
-   */
-  record Part(int number, int before, List<byte[]> records) {
-    /** The id of its request: the first has that of the whole. */
-    String requestId(String whole) {
-      return number == 1 ? whole : Checks.requestId(whole + "-" + number);
+  /** A record as JSON, and the size of its text. */
+  record Encoded(byte[] json, int textBytes) {}
+
+  /** The records of one request, unless they have too much text for passages. */
+  record Part(List<Encoded> records) {
+    /** Its requests. The collection is looked up only if that makes a difference. */
+    CompletableFuture<List<List<byte[]>>> requests(PassageLookup collection) {
+      List<List<byte[]>> small = cut(TEXT_BYTES);
+      return small.size() == 1
+          ? CompletableFuture.completedFuture(small)
+          : collection.hasPassages().thenApply(has -> has ? small : cut(Long.MAX_VALUE));
+    }
+
+    private List<List<byte[]>> cut(long textMax) {
+      List<List<byte[]>> requests = new ArrayList<>();
+      long text = 0;
+      for (Encoded record : records) {
+        if (requests.isEmpty() || (text > 0 && text + record.textBytes() > textMax)) {
+          requests.add(new ArrayList<>());
+          text = 0;
+        }
+        requests.get(requests.size() - 1).add(record.json());
+        text += record.textBytes();
+      }
+      return requests;
     }
   }
 
   RecordParts(Iterable<? extends Upsert> records, Limits limits) {
     this.records = records.iterator();
     this.limits = limits;
+  }
+
+  /** The id of a request, counted from 1: the first has that of the whole. */
+  static String requestId(String whole, int number) {
+    return number == 1 ? whole : Checks.requestId(whole + "-" + number);
   }
 
   /** A record of a batch; {@code index} is its place, for errors. */
@@ -102,13 +124,13 @@ final class RecordParts implements Iterator<RecordParts.Part> {
               || waitingBytes > limits.bytes()
               || largeBytes > limits.partBytes();
     }
-    List<byte[]> part = new ArrayList<>();
+    List<Encoded> part = new ArrayList<>();
     long size = 0;
     while (hasNext()) {
       if (waiting.isEmpty()) {
         read();
       }
-      byte[] record = waiting.element();
+      byte[] record = waiting.element().json();
       size += record.length + 1L;
       if (isSplit
           && !part.isEmpty()
@@ -117,8 +139,7 @@ final class RecordParts implements Iterator<RecordParts.Part> {
       }
       part.add(waiting.remove());
     }
-    handedOut += part.size();
-    return new Part(++parts, handedOut - part.size(), part);
+    return new Part(part);
   }
 
   private void read() {
@@ -131,7 +152,7 @@ final class RecordParts implements Iterator<RecordParts.Part> {
       String field = "vectors[" + index + "].id";
       throw new Failure(0, "duplicate_id", reason, field, "", null).exception();
     }
-    waiting.add(json);
+    waiting.add(new Encoded(json, record.textBytes()));
     waitingBytes += json.length + 1L;
     largeBytes += json.length > LARGE_BYTES ? json.length : 0;
   }

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
  * memory.
  *
  * @param batchRecords the most records of one request, up to 10,000
- * @param batchBytes a request ends with the record that reaches this size
+ * @param batchBytes a request ends with the record that reaches this size, or with passages 256 KiB
+ *     of text
  * @param concurrency the number of requests in flight
  * @param requestId begins the request ids of the batches. An upload that is repeated with the same
  *     one, the same records and the same batches writes nothing twice

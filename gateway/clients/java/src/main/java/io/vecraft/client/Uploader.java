@@ -15,14 +15,19 @@ import org.jspecify.annotations.Nullable;
  * Writes a stream of records in batches, several at a time.
  *
  * <p>Of several records with one id, the last one stays: a batch has an id at most once, and waits
- * while one with an id of its own is in flight. Which records a batch has follows from the stream
- * and the options alone, so that a repeated upload sends the same batches.
+ * while one with an id of its own is in flight. Which records a batch has follows from the stream,
+ * the options and whether the collection has passages, so that a repeated upload sends the same
+ * batches.
  */
 final class Uploader {
+  /** Of a batch with passages, so that it is embedded within the deadline. */
+  private static final int TEXT_BYTES = 256 << 10;
+
   private final AsyncOperations operations;
   private final String collection;
   private final Iterator<? extends Upsert> records;
   private final UploadOptions options;
+  private final PassageLookup lookup;
   private final Semaphore free;
   private final Set<String> idsInFlight = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
@@ -42,6 +47,7 @@ final class Uploader {
     this.collection = collection;
     this.records = records;
     this.options = options;
+    this.lookup = new PassageLookup(operations, collection);
     this.free = new Semaphore(options.concurrency());
   }
 
@@ -118,6 +124,7 @@ final class Uploader {
     Set<String> ids = new HashSet<>();
     List<byte[]> batch = new ArrayList<>();
     long bytes = 0;
+    long text = 0;
     while (batch.size() < options.batchRecords() && bytes < options.batchBytes()) {
       Upsert record = held;
       if (record == null) {
@@ -134,6 +141,10 @@ final class Uploader {
       byte[] json = RecordParts.json(record, first + batch.size());
       batch.add(json);
       bytes += json.length;
+      text += record.textBytes();
+      if (text >= TEXT_BYTES && Operations.await(lookup.hasPassages())) {
+        break;
+      }
     }
     return new Batch(first, ids, batch, bytes);
   }

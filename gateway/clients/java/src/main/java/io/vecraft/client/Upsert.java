@@ -1,5 +1,6 @@
 package io.vecraft.client;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,13 @@ public final class Upsert {
   /** The id of the record, or {@link #NEW_ID}. */
   public String id() {
     return id;
+  }
+
+  /** The size of its text. That of a record which was read is in the metadata. */
+  int textBytes() {
+    return fields.getOrDefault("text", metadata.get("text")) instanceof String text
+        ? text.getBytes(StandardCharsets.UTF_8).length
+        : 0;
   }
 
   /** The record as the API has it. */

@@ -84,6 +84,66 @@ class BatchesTest {
     }
   }
 
+  private static MockServer describing(MockServer.Reply collection) {
+    return new MockServer(request -> request.method().equals("GET") ? collection : answer(request));
+  }
+
+  /** The records of each request; 0 for one that describes the collection. */
+  private static List<Integer> sizesAt(MockServer other) {
+    return other.requests().stream()
+        .map(r -> r.method().equals("GET") ? 0 : ids(r).size())
+        .toList();
+  }
+
+  /** Each has 200 KiB of text, half of them as a record that was read. */
+  private static List<Upsert> texts(int count) {
+    String text = "é".repeat(100 << 10);
+    return IntStream.range(0, count)
+        .mapToObj(i ->
+            i % 2 == 0 ? Upsert.ofText("r" + i, text) : Upsert.of("r" + i, 1f).with("text", text))
+        .toList();
+  }
+
+  @Test
+  void muchTextTakesSeveralRequestsWithPassages() {
+    for (String embedding : List.of("embedding", "standby_embedding")) {
+      try (MockServer other =
+              describing(ok("{\"name\":\"c\",\"%s\":{\"passages\":{}}}".formatted(embedding)));
+          VecraftClient client = other.client()) {
+        client.upsert("c", texts(5));
+        BatchResult done = client.upsert("c", texts(11), WriteOptions.DEFAULT.requestId("load"));
+        assertThat(done.items())
+            .extracting(ItemResult::id)
+            .isEqualTo(texts(11).stream().map(Upsert::id).toList());
+        assertThat(sizesAt(other)).containsExactly(5, 0, 5, 5, 1);
+        assertThat(other.headers("X-Request-Id")).endsWith("load", "load-2", "load-3");
+        client.upload("c", texts(5).stream(), UploadOptions.create().concurrency(1));
+        assertThat(sizesAt(other)).endsWith(1, 0, 2, 2, 1);
+
+        List<Upsert> refused = new ArrayList<>(texts(6));
+        refused.add(Upsert.ofText("bad", "x"));
+        assertThatThrownBy(() -> client.async().upsert("c", refused).join())
+            .hasMessageContainingAll("vectors[6]", "5 records were written");
+      }
+    }
+  }
+
+  @Test
+  void muchTextStaysInOneRequestUnlessPassagesAreKnown() {
+    for (MockServer.Reply collection :
+        List.of(
+            ok("{\"name\":\"c\",\"embedding\":{}}"),
+            failed(403, "permission_denied"),
+            failed(404, "collection_not_found"))) {
+      try (MockServer other = describing(collection);
+          VecraftClient client = other.client()) {
+        client.upsert("c", texts(6));
+        client.upload("c", texts(6).iterator());
+        assertThat(sizesAt(other)).containsExactly(0, 6, 0, 6);
+      }
+    }
+  }
+
   @Test
   void bytesCountAsWell() {
     var limits = new RecordParts.Limits(10_000, 10_000, 2_000, 1_000);
