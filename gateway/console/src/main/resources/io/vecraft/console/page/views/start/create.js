@@ -1,10 +1,9 @@
 import { Field, Segmented, toast } from "../../components/controls.js";
 import { FormDialog } from "../../components/dialog.js";
 import { entered } from "../../lib/action.js";
-import { change, collectionPath } from "../../lib/api.js";
 import { refreshCollections } from "../../lib/collections.js";
 import { html, useState } from "../../lib/ui.js";
-import { EmbeddingChoice, useEmbedding } from "./embedding.js";
+import { createCollection, EmbeddingChoice, useEmbedding } from "./embedding.js";
 
 const CONTENTS = [
   ["texts", "Texts"],
@@ -25,7 +24,7 @@ export function CreateDialog({ collections, onClose }) {
       content === "texts"
         ? { text_fields: { text: {} }, embedding: meaning.embedding }
         : { dimension: Number(form.get("dimension")), metric: form.get("metric") };
-    await change("PUT", collectionPath(name), { body: { ...body, tenancy: form.has("tenancy") || undefined } });
+    await createCollection(name, { ...body, tenancy: form.has("tenancy") || undefined });
     await refreshCollections();
     toast("Collection created");
   };

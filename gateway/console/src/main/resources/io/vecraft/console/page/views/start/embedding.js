@@ -1,7 +1,7 @@
 import { Field } from "../../components/controls.js";
 import { Failed } from "../../components/states.js";
 import { Text } from "../../components/text.js";
-import { api } from "../../lib/api.js";
+import { api, ApiError, change, collectionPath } from "../../lib/api.js";
 import { cut } from "../../lib/format.js";
 import { useLoad } from "../../lib/load.js";
 import { html, useState } from "../../lib/ui.js";
@@ -14,6 +14,21 @@ export function useEmbedding() {
   const { model = models.value?.[0], provider = model ? "onnx" : "" } = chosen;
   const embedding = provider ? { provider, ...(provider === "onnx" ? { model, passages: true } : {}) } : undefined;
   return { models, embedding, choose };
+}
+
+/**
+ * Creates a collection. Passages are only a default, which a cluster refuses until all its processes are upgraded.
+ * @param {string} name
+ * @param {any} body
+ */
+export async function createCollection(name, body) {
+  try {
+    return await change("PUT", collectionPath(name), { body });
+  } catch (error) {
+    const { passages, ...embedding } = body.embedding ?? {};
+    if (!passages || !(error instanceof ApiError) || ![400, 409].includes(error.status)) throw error;
+    return change("PUT", collectionPath(name), { body: { ...body, embedding } });
+  }
 }
 
 /** @param {{state: ReturnType<typeof useEmbedding>, of: string}} props `of` is the field */

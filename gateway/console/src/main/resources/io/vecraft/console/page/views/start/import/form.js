@@ -1,14 +1,14 @@
 import { Field, toast } from "../../../components/controls.js";
 import { ChangeWarnings, Failed, Notice } from "../../../components/states.js";
 import { Text } from "../../../components/text.js";
-import { api, change, changeWarnings, collectionPath } from "../../../lib/api.js";
+import { api, changeWarnings, collectionPath } from "../../../lib/api.js";
 import { may, rightsOn } from "../../../lib/caller.js";
 import { refreshCollections } from "../../../lib/collections.js";
 import { count, plural } from "../../../lib/format.js";
 import { useLoad } from "../../../lib/load.js";
 import { go } from "../../../lib/router.js";
 import { html, useEffect, useMemo, useRef, useState } from "../../../lib/ui.js";
-import { EmbeddingChoice, useEmbedding } from "../embedding.js";
+import { createCollection, EmbeddingChoice, useEmbedding } from "../embedding.js";
 import { definitionOf, embedded, suggest } from "./plan.js";
 import { ColumnTable } from "./table.js";
 import { check, upload } from "./upload.js";
@@ -132,7 +132,7 @@ function useImport({ source, rows }, plan, target, definition, onRunning) {
       if (!begun) {
         await check(source, plan, { signal, onProgress: (share) => setProgress({ phase: "checking", share, written }) });
         changeWarnings.set([]);
-        const created = definition && (await change("PUT", collectionPath(target.collection), { body: definition }));
+        const created = definition && (await createCollection(target.collection, definition));
         // The API accepts a repeated creation, and the rows would replace what another caller has written.
         if (created?.records > 0) throw new Error("A collection of this name has been filled meanwhile. Choose another name.");
         begun = true;
