@@ -66,12 +66,12 @@ def first_copy(shop: Shop, rows: int, dimension: int) -> tuple[float, float]:
 
 def under_load(shop: Shop, seconds: int, *options: object) -> tuple[float, float]:
     """Returns the updates/s, counted until the last is published, and the P99 of the lag."""
-    command = ["pgbench", "-n", "-M", "prepared", "-c", 8, "-T", seconds, "-f", "update.sql"]
+    command = ["-n", "-M", "prepared", "-c", 8, "-T", seconds, "-f", "update.sql"]
     waiting: list[tuple[str, float]] = []
     lags = []
     began = time.monotonic()
     with ThreadPoolExecutor() as threads, shop.connect() as sql:
-        load = threads.submit(shop.postgres.run, *command, *options, shop.url)
+        load = threads.submit(lambda: shop.postgres.run("pgbench", *command, *options, shop.url))
         while waiting or not load.done():
             if not load.done():
                 [(lsn,)] = sql.execute("SELECT pg_current_wal_lsn()")
