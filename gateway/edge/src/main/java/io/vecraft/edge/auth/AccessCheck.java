@@ -49,6 +49,7 @@ public record AccessCheck(
       case RECORDS_READ -> Endpoint.SEARCH;
       case RECORDS_WRITE -> Endpoint.UPSERT;
       case RECORDS_DELETE -> Endpoint.DELETE_RECORDS;
+      case RECORDS_ERASE -> Endpoint.ERASE;
       case RECORDS_HISTORY -> Endpoint.HISTORY;
       case COLLECTION_READ -> Endpoint.GET_COLLECTION;
       default -> Endpoint.ALTER_COLLECTION;
