@@ -55,7 +55,11 @@ public final class VectorChecks {
               .formatted(vector.length, collection.getName(), serving.getDimension()),
           field);
     }
-    checkNorm(vector, CollectionMetric.of(serving), collection.getAllowZeroVectors(), field);
+    Metric metric =
+        collection.hasEmbeddingColumn()
+            ? CollectionMetric.of(serving)
+            : CollectionMetric.of(collection);
+    checkNorm(vector, metric, collection.getAllowZeroVectors(), field);
   }
 
   /** Checks the vectors of a value of one of the collection's embeddings, which may have none. */
