@@ -91,7 +91,8 @@ class UnarchivedSegmentsTest {
     try (Standalone server = Standalone.start(config)) {
       journal = (JournalServer) server.assembly().cluster().journal();
       createShard();
-      writeSegments();
+      // Both together pass the share of the limit at which unarchived segments go too.
+      awaitArchived(writeSegments());
       awaitArchived(writeSegments());
       // Each write leads to a further checkpoint.
       await()
