@@ -80,6 +80,10 @@ def _await_writes(client: VecraftClient) -> None:
                     raise
 
 
+class _CreationOptions(CollectionOptions, total=False):
+    passages: Passages | None
+
+
 class Database:
     """The collections of one server. Safe for use by many threads.
 
@@ -102,8 +106,7 @@ class Database:
         metric: str | None = None,
         schema: Mapping[str, str] | None = None,
         embedding: Embedding | None = None,
-        passages: Passages | None = None,
-        **options: Unpack[CollectionOptions],
+        **options: Unpack[_CreationOptions],
     ) -> Collection:
         """Creates a collection; one that exists is returned, unless it differs in what is given.
 
@@ -130,7 +133,6 @@ class Database:
             metric=metric,
             schema=schema,
             embedding=provider,
-            passages=passages,
             **options,
         )
         # The name may be an alias, which the collection then follows.

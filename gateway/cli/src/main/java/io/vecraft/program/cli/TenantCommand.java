@@ -67,9 +67,12 @@ final class TenantCommand implements Runnable {
       } else if (tenants.isEmpty()) {
         out.line("No tenant has records.");
       } else {
+        // Scripts of earlier releases read two columns.
+        int columns =
+            tenants.valueStream().allMatch(tenant -> tenant.path("quota").isEmpty()) ? 2 : 4;
         out.table(
-            List.of("NAME", "RECORDS", "BYTES", "REQUESTS/S"),
-            tenants.valueStream().map(ListAll::row).toList());
+            List.of("NAME", "RECORDS", "BYTES", "REQUESTS/S").subList(0, columns),
+            tenants.valueStream().map(tenant -> row(tenant).subList(0, columns)).toList());
       }
       return ExitCodes.OK;
     }
