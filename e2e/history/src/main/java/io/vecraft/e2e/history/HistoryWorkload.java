@@ -152,6 +152,10 @@ public final class HistoryWorkload {
       // An instant at which every collection is there.
       var look = new Look(COLLECTIONS.getLast(), List.of("r0"), new Level.Strong(), false);
       firstInstant = firstAnswer(rest, look).asOf();
+      // The first call loads gRPC into this process, which must not count as the time of a server.
+      try (var grpc = new GrpcHistoryClient(servers.getFirst(), apiKey)) {
+        grpc.read(look, "");
+      }
     }
   }
 
