@@ -74,8 +74,8 @@ WAITING = (
     "journal/client",
 )
 
-# Begun late, one of these would run alone at the end.
-LONGEST = ("compat", "launcher", "kubernetes", "ClusterEverythingTest", "ClusterFaultsTest")
+# Begun late, one of these would run alone at the end. Two clusters at once would starve.
+LONGEST = ("kubernetes", "launcher", "ClusterEverythingTest", "compat", "ClusterFaultsTest")
 
 
 def suites(tier: Tier) -> list[Suite]:
@@ -83,7 +83,8 @@ def suites(tier: Tier) -> list[Suite]:
     checks = [LINT, Suite("error-prone", Tier.QUICK)]
     listed = [*checks, *_modules(), *_interfaces(), *_end_to_end(tier)]
     chosen = [suite for suite in listed if suite.tier <= tier]
-    return sorted(chosen, key=lambda suite: (suite.tier, suite.target not in LONGEST))
+    rank = {target: place for place, target in enumerate(LONGEST)}
+    return sorted(chosen, key=lambda suite: (suite.tier, rank.get(suite.target, len(rank))))
 
 
 def _modules() -> Iterator[Suite]:
