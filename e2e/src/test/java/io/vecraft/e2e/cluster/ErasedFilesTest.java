@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Erased contents leave the journal and the encrypted archive of a database that is idle. */
+@Tag("last_tier")
 class ErasedFilesTest {
 
   private static final String DOCS = "/v1/collections/docs";
@@ -185,7 +186,6 @@ class ErasedFilesTest {
   }
 
   @Test
-  @Tag("last_tier")
   void aSingleServer() throws IOException {
     try (Standalone server = start(Optional.empty());
         Rest rest = connect(server)) {
@@ -229,7 +229,6 @@ class ErasedFilesTest {
   }
 
   @Test
-  @Tag("last_tier")
   void aClusterWaitsForAnAbsentJournalNode() throws IOException {
     new ClusterSetup()
         .journals(3)
