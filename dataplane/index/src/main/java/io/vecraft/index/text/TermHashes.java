@@ -1,22 +1,21 @@
 package io.vecraft.index.text;
 
-import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.LinkedHashMap;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.StringHelper;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The terms of a passage as hashes. Analysing all passages of every hit would be most of a search,
  * so recent results are kept, in at most 26 MiB and without any text. Safe for concurrent use.
  */
 final class TermHashes {
-  private static final int SLOTS = 1 << 14;
+  private static final int PASSAGES_MAX = 1 << 14;
   private static final int KEPT_TERMS_MAX = 384;
-  private static final AtomicReferenceArray<@Nullable Kept> RECENT =
-      new AtomicReferenceArray<>(SLOTS);
 
-  private record Kept(Analysis analysis, long[] digest, int[] terms) {}
+  /** The least recently used comes first. Guarded by itself. */
+  private static final LinkedHashMap<Digest, int[]> RECENT = new LinkedHashMap<>(16, 0.75f, true);
+
+  private record Digest(Analysis analysis, long high, long low) {}
 
   private TermHashes() {}
 
@@ -26,15 +25,22 @@ final class TermHashes {
 
   /** In the order of the text. The caller must not change them. */
   static int[] of(Analysis analysis, String passage) {
-    long[] digest = StringHelper.murmurhash3_x64_128(new BytesRef(passage));
-    int slot = Math.floorMod(digest[0], SLOTS);
-    Kept kept = RECENT.get(slot);
-    if (kept != null && kept.analysis.equals(analysis) && Arrays.equals(kept.digest, digest)) {
-      return kept.terms;
+    long[] hash = StringHelper.murmurhash3_x64_128(new BytesRef(passage));
+    var digest = new Digest(analysis, hash[0], hash[1]);
+    synchronized (RECENT) {
+      int[] kept = RECENT.get(digest);
+      if (kept != null) {
+        return kept;
+      }
     }
     int[] terms = analysis.pieces(passage).stream().mapToInt(piece -> of(piece.term())).toArray();
     if (terms.length <= KEPT_TERMS_MAX) {
-      RECENT.set(slot, new Kept(analysis, digest, terms));
+      synchronized (RECENT) {
+        RECENT.put(digest, terms);
+        if (RECENT.size() > PASSAGES_MAX) {
+          RECENT.pollFirstEntry();
+        }
+      }
     }
     return terms;
   }
