@@ -24,7 +24,7 @@ final class FollowTarget {
       requireVectors(
           settings,
           definition,
-          "no row tells the dimension of %s; give --dimension, or --vectors for a named one");
+          "no row gives the dimension of %s; give --dimension, or --vectors for a named one");
       if (definition.get("embedding") instanceof ObjectNode embedding
           && !embedding.has("passages")) {
         embedding.put("passages", !settings.mapping().vectors().containsKey(""));

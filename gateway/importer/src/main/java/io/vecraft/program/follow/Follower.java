@@ -79,7 +79,7 @@ public final class Follower {
         connect();
         stopping.await(100, TimeUnit.MILLISECONDS);
       } catch (Position.Lost _) {
-        // The next load tells a successor from a restore.
+        // The next load distinguishes a successor from a restore.
       } catch (CancellationException _) {
         return;
       } catch (SQLException | ApiException | UsageException e) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * The record {@code position} of the collection {@code NAME-follow}, as this process has last read
- * or written it. Whoever has written it last is the follower. Safe for concurrent use.
+ * or written it. Its last writer is the follower. Safe for concurrent use.
  */
 final class Position {
   private static final String ID = "position";
@@ -21,7 +21,7 @@ final class Position {
   /** Each new version of this record asks for a scan. */
   private static final String RESCAN = "rescan";
 
-  /** The position changes ten times a second, and nobody reads its past. */
+  /** The position changes ten times a second, and its past is not needed. */
   private static final int WINDOW_S = 60;
 
   /** Another follower has written the record, or Vecraft has been restored. */
@@ -63,7 +63,7 @@ final class Position {
     fields = record.path("metadata") instanceof ObjectNode stored ? stored : RestClient.object();
   }
 
-  /** Requires that nobody else has written the record. Returns the timestamp of that read. */
+  /** Requires that the record is unchanged. Returns the timestamp of that read. */
   synchronized long confirm() {
     long began = System.nanoTime();
     JsonNode answer = read();

@@ -98,7 +98,7 @@ final class Records {
   Map<Key, Refusals.Refusal> write(Map<Key, Row> rows) {
     Map<Key, Refusals.Refusal> refused = unfit(rows);
     var requests = new ArrayList<Future<?>>();
-    // Closing waits for all of them, so no write is under way when a failure is reported.
+    // Closing waits for all of them, so no write is in flight when a failure is reported.
     try (ExecutorService threads =
         Executors.newFixedThreadPool(REQUESTS, Thread.ofVirtual().factory())) {
       batches(rows)
@@ -282,7 +282,7 @@ final class Records {
         send("upsert", List.of(pairs.get(i)), refused);
       } else {
         throw new ApiException(
-            409, "conflict", "somebody else has written the record " + pairs.get(i).key, "", "");
+            409, "conflict", "another client has written the record " + pairs.get(i).key, "", "");
       }
     }
   }

@@ -234,7 +234,7 @@ final class Rows {
             table.oid));
   }
 
-  /** What the columns say about a new collection. A dimension is missing if no row tells it. */
+  /** What the columns say about a new collection. A dimension is missing if no row gives it. */
   ObjectNode definition() throws SQLException {
     ObjectNode definition = RestClient.object();
     if (!text.isEmpty()) {
