@@ -66,6 +66,7 @@ class ArchivedCheckpointsTest {
       checksums = ArchivedCluster.checksums(rest, "a", moment);
       rest.send("POST", "/v1/snapshots", "s", "{\"name\":\"filled\"}").ok();
     }
+    cluster.down();
   }
 
   private void check(LocalCluster cluster) throws IOException {

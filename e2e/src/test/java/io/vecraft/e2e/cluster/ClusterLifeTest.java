@@ -43,11 +43,7 @@ class ClusterLifeTest {
   void nothingIsLostWhileNodesAreRestartedAndReplacedAndShardsSplit() throws IOException {
     var setup = new ClusterSetup().journals(3).storages(2).replicas(REPLICAS).graceSeconds(GRACE_S);
     setup.run(
-        directory,
-        cluster -> {
-          UnderClients.run(cluster, random, 1, rest -> live(cluster, rest));
-          ClusterSetup.kill(cluster);
-        });
+        directory, cluster -> UnderClients.run(cluster, random, 1, rest -> live(cluster, rest)));
   }
 
   private void live(LocalCluster cluster, Rest rest) throws IOException {

@@ -147,7 +147,7 @@ public final class ClusterSetup {
     return LocalCluster.create(directory, shape, command, Program.etcd());
   }
 
-  /** Starts the cluster, runs the test, and stops the cluster. A failure prints the logs. */
+  /** Starts the cluster, runs the test, and kills the cluster. A failure prints the logs. */
   void run(Path directory, Step test) throws IOException {
     LocalCluster cluster = create(directory);
     try {
@@ -161,6 +161,7 @@ public final class ClusterSetup {
       }
       throw e;
     } finally {
+      kill(cluster);
       cluster.down();
     }
   }

@@ -71,6 +71,7 @@ class HealedArchiveTest {
               try (var rest = ClusterCalls.connect(cluster)) {
                 known.set(heal(rest, archive));
               }
+              cluster.down();
             });
     return known.get();
   }
