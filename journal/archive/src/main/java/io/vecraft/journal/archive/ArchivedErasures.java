@@ -2,9 +2,11 @@ package io.vecraft.journal.archive;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PendingErasure;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
@@ -54,17 +56,56 @@ public final class ArchivedErasures {
   /** Says so if the moments up to a point may be restored without a later erasure. */
   public static Optional<String> lost(RecoverablePoint point) {
     var causes = new ArrayList<String>();
-    if (point.isBeforeSystemGap()) {
-      causes.add("the archive has a gap in SYSTEM");
-    }
+    point.archive().incarnations().stream()
+        .filter(part -> part.incarnation() >= point.archive().incarnation())
+        .forEach(part -> missing(part).ifPresent(causes::add));
     if (mayFollow(point)) {
       of(point.archive()).damage().ifPresent(causes::add);
+    } else if (endsBeforeErasure(point)) {
+      causes.add("an erasure follows the last complete moment of the archive");
     }
     return causes.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "erased records may be back, because %s. Repeat the erasures that began after %s"
                 .formatted(String.join(", and ", causes), point.instant()));
+  }
+
+  /** Says so if an incarnation lacks records of SYSTEM: in its base, its log or at its end. */
+  private static Optional<String> missing(ClusterArchive part) {
+    try {
+      // The mark is read first, because the archive may be growing.
+      long marked = part.newestMark().map(ArchivedErasures::lastOffset).orElse(0L);
+      Coverage newest = newest(ArchivedLog.list(part, List.of(Partitions.SYSTEM)));
+      List<String> ofBase =
+          newest.base().stream()
+              .flatMap(base ->
+                  base.part().objects().stream()
+                      .map(name -> ClusterArchive.ofBase(base.id(), Partitions.SYSTEM, name)))
+              .toList();
+      return newest.first() == 1
+              && newest.last() >= marked
+              && part.objectsOfBases().containsAll(ofBase)
+          ? Optional.empty()
+          : Optional.of("part %d of the archive has a gap in SYSTEM".formatted(part.incarnation()));
+    } catch (VecraftException e) {
+      return Optional.of(e.reason());
+    }
+  }
+
+  /** SYSTEM continues after a point if the newest objects of another partition are missing. */
+  private static boolean endsBeforeErasure(RecoverablePoint point) {
+    return newest(point.log()).last() > lastOffset(point.mark())
+        && of(point.archive()).begun.values().stream()
+            .anyMatch(one -> one.getStamp() > point.mark().stamp());
+  }
+
+  private static Coverage newest(ArchivedLog log) {
+    return log.ranges(Stamp.INFINITY, Partitions.SYSTEM).getLast();
+  }
+
+  private static long lastOffset(Mark mark) {
+    return mark.lastOffsets().getOrDefault(Partitions.SYSTEM, 0L);
   }
 
   /** Names one of the objects that could not be read, and may have further erasures. */

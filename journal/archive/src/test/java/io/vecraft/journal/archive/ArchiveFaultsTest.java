@@ -231,6 +231,36 @@ class ArchiveFaultsTest {
     assertThat(ArchivedErasures.lost(point()).orElseThrow()).contains(last);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aRestoreNoticesAMissingObjectOfALaterPart(int lost) {
+    long moment = write(1);
+    ClusterArchive later = Archive.open(store, "test").cluster("c", 2);
+    for (int i = 1; i <= 3; i++) {
+      writeErasure(later, i, moment + i);
+    }
+    later.write(new Mark(moment + 3, 1, Map.of(Partitions.SYSTEM, 3L)));
+    assertThat(ArchivedErasures.lost(point())).isEmpty();
+    later.delete(Partitions.SYSTEM, later.log(Partitions.SYSTEM, 1).get(lost));
+    assertThat(ArchivedErasures.lost(point()).orElseThrow()).contains("part 2", "gap in SYSTEM");
+  }
+
+  @Test
+  void aRestoreNoticesAnErasureAfterTheLastCompleteMoment() {
+    write(1);
+    int offset = journal.logs.get(Partitions.SYSTEM).size() + 1;
+    writeErasure(cluster(), offset, point().mark().stamp() + 1);
+    assertThat(ArchivedErasures.lost(point()).orElseThrow()).contains("an erasure follows");
+  }
+
+  private static void writeErasure(ClusterArchive part, long offset, long stamp) {
+    Record.Builder record = Record.newBuilder().setOffset(offset).setStamp(stamp);
+    record.addOperationsBuilder().getEraseBuilder().setId("e" + offset);
+    LogWriter writer = part.writer(Partitions.SYSTEM, RecordSum.ZERO);
+    writer.add(record.build());
+    part.write(Partitions.SYSTEM, writer.finish());
+  }
+
   @Test
   void aTailThatFailsSaysSo() throws Exception {
     long moment = write(1);
