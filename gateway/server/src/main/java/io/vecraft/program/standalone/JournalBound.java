@@ -56,6 +56,11 @@ final class JournalBound {
     }
   }
 
+  /** Only an explicit setting gives up what the archive lacks, so that writes continue. */
+  boolean keepsUnarchived() {
+    return config.journalKeepBytes().isEmpty();
+  }
+
   /** The bytes to keep of a partition by its size; empty if everything stays for now. */
   Optional<LongUnaryOperator> keepBytes(JournalSpace space) {
     if (setting > 0 && setting != StandaloneConfig.KEEP_AUTO) {

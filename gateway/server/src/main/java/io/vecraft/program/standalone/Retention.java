@@ -75,6 +75,9 @@ final class Retention implements AutoCloseable {
         continue;
       }
       long needed = nodes.stream().mapToLong(n -> n.neededOffset(partition)).min().orElse(1);
+      if (bound.keepsUnarchived()) {
+        needed = Math.min(needed, journal.firstUnarchived(partition));
+      }
       removed +=
           journal.truncate(
               partition, needed, belowStamp, keep.get().applyAsLong(status.getBytes()));

@@ -74,7 +74,9 @@ class UnarchivedSegmentsTest {
   }
 
   @Test
-  void aNewServerRemovesArchivedSegmentsByDefault() throws InterruptedException {
+  void aNewServerRemovesOnlyArchivedSegmentsByDefault() throws Exception {
+    Path working = Files.createDirectory(directory.resolve("store"));
+    linkArchive(working);
     Duration often = Duration.ofMillis(100);
     StandaloneConfig config =
         StandaloneConfig.builder(directory.resolve("data"))
@@ -91,18 +93,24 @@ class UnarchivedSegmentsTest {
     try (Standalone server = Standalone.start(config)) {
       journal = (JournalServer) server.assembly().cluster().journal();
       createShard();
-      // Both together pass the share of the limit at which unarchived segments go too.
-      awaitArchived(writeSegments());
-      awaitArchived(writeSegments());
-      // Each write leads to a further checkpoint.
-      await()
-          .atMost(PATIENCE)
-          .until(() -> {
-            append(DATA, onShard().setDelete(Delete.newBuilder().setId("r")));
-            return data(journal.status()).getFirstOffset() > 1;
-          });
+      linkArchive(Files.writeString(directory.resolve("file"), "not a directory"));
+      // Both together pass the share of the limit at which a setting removes unarchived segments.
+      writeSegments();
+      AppendResult last = writeSegments();
+      await().during(Duration.ofSeconds(3)).atMost(PATIENCE).until(() -> !isCutAfterAWrite());
+      assertThat(journal.space().used()).isGreaterThan(journal.space().limit() * 8 / 10);
+
+      linkArchive(working);
+      awaitArchived(last);
+      await().atMost(PATIENCE).until(this::isCutAfterAWrite);
       assertThat(journal.space().used()).isGreaterThan(journal.space().limit() / 2);
     }
+  }
+
+  /** Each write leads to a further checkpoint. */
+  private boolean isCutAfterAWrite() throws InterruptedException {
+    append(DATA, onShard().setDelete(Delete.newBuilder().setId("r")));
+    return data(journal.status()).getFirstOffset() > 1;
   }
 
   private ArchiveSettings archive() {

@@ -452,6 +452,11 @@ public final class JournalServer implements JournalApi, AutoCloseable {
     oldSegments.keepUntilArchived(progress::next);
   }
 
+  /** The first offset of a partition that is not archived; 0 while that is not known. */
+  public long firstUnarchived(int partition) {
+    return archive.map(progress -> progress.next(partition)).orElse(0L);
+  }
+
   /** Whether this node has a partition and leads it. */
   public boolean leads(int partition) {
     return partitions.numbers().contains(partition)
