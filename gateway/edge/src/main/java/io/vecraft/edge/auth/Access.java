@@ -200,13 +200,25 @@ public final class Access {
     return !of(Permission.RECORDS_READ).unfiltered().on(collection, tenant).isEmpty();
   }
 
-  /** Whether this allows all that the other does. A filter is covered by none or an equal one. */
+  /** Whether this may give all that the other has. A filter is covered by none or an equal one. */
   public boolean covers(Access other) {
     return lacking(other).isEmpty();
   }
 
   private Optional<Permission> lacking(Access other) {
-    return rights.keySet().stream().filter(p -> !of(p).covers(other.of(p))).findFirst();
+    return rights.keySet().stream().filter(p -> !mayGive(p, other.of(p))).findFirst();
+  }
+
+  /**
+   * Before {@code records.erase} existed, all other permissions on a collection equalled {@code
+   * admin} on it. A caller that has them still hands that out.
+   */
+  private boolean mayGive(Permission permission, Rights wanted) {
+    return of(permission).covers(wanted)
+        || (permission == Permission.RECORDS_ERASE
+            && rights.keySet().stream()
+                .filter(other -> other != permission && other.isOnCollections())
+                .allMatch(other -> of(other).covers(wanted)));
   }
 
   /**

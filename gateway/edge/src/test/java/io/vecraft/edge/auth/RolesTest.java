@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.coordinator.AliasGuard;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -194,6 +195,23 @@ class RolesTest {
     for (String more : List.of("search:docs", "staff search:log-1", "search:*/a search:docs")) {
       assertThatThrownBy(() -> swap.apply("deploy " + more).checkSwap("docs", "log-1"))
           .hasMessageContaining("records.read alike on docs and log-1");
+    }
+  }
+
+  @Test
+  void aRoleWithAllPermissionsButErasureStillHandsOutAdmin() {
+    var former = EnumSet.complementOf(EnumSet.of(Permission.RECORDS_ERASE));
+    Roles roles = Roles.of(List.of(new Role("root", former, Optional.empty())));
+    Access root = Access.of(List.of("root"), roles, Subject.NONE);
+    root.requireMayGive(List.of("admin", "admin:docs", "admin:shop/a"), roles);
+    assertThat(root.covers(Access.ALL)).as("counts as an administrator").isTrue();
+    assertThat(root.mayErase("docs", "")).isFalse();
+
+    Access ofDocs = Access.of(List.of("root:docs", "write"), roles, Subject.NONE);
+    ofDocs.requireMayGive(List.of("admin:docs"), roles);
+    for (Access writer : List.of(ofDocs, access("keys", "write"))) {
+      assertThatThrownBy(() -> writer.requireMayGive(List.of("admin:shop/a"), roles))
+          .hasMessageContaining("lacks the permission records.erase");
     }
   }
 
