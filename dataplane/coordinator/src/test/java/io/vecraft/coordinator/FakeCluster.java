@@ -58,6 +58,7 @@ public final class FakeCluster {
   final SamplingClock clock = new SamplingClock(new CountingClock());
   public volatile LongConsumer beforeClosing = stamp -> {};
   public volatile Catalog catalog = Catalog.empty(new Partitions(2));
+  public volatile Optional<Catalog> staleCatalog = Optional.empty();
   public long startStamp;
   private long systemOffset;
 
@@ -73,7 +74,7 @@ public final class FakeCluster {
         new CatalogSource() {
           @Override
           public Catalog current() {
-            return catalog;
+            return staleCatalog.orElse(catalog);
           }
 
           @Override

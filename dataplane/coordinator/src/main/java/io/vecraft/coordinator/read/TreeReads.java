@@ -164,7 +164,8 @@ final class TreeReads {
     if (!cache.enabled()
         || request.trees().size() != 1
         || request.trees().getFirst().getUncached()
-        || plan.asOf() < plan.collection().getErasureStamp()) {
+        || plan.asOf() < plan.collection().getErasureStamp()
+        || mayMissErasure(plan)) {
       return run.get();
     }
     Optional<ResultCache.Key> key = known.flatMap(applied -> key(request, plan, applied));
@@ -179,6 +180,15 @@ final class TreeReads {
           .ifPresent(k -> cache.put(k, found.result()));
     }
     return found;
+  }
+
+  /** Whether a storage node has a newer catalog, as when this process has lost the journal. */
+  private boolean mayMissErasure(ReadPlan plan) {
+    if (plan.synced() || cluster.startStamp() != 0) {
+      return false;
+    }
+    long known = cluster.catalogs().current().stamp();
+    return cluster.replicas().nodes().stream().anyMatch(node -> node.catalogStamp() > known);
   }
 
   private static Optional<ResultCache.Key> key(QuerySpec request, ReadPlan plan, long[] applied) {

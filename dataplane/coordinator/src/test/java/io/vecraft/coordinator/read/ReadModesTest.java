@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -284,6 +285,19 @@ class ReadModesTest {
     assertThat(after.consistency().cacheHit()).isFalse();
     assertThat(ids(after)).containsExactlyInAnyOrder("x", "y");
     assertThat(after.consistency().indexVersion()).isEqualTo(2);
+  }
+
+  @Test
+  void theCacheIsBypassedWhileStorageNodesMayKnowOfAnErasure() {
+    cluster.write("docs", "x", 1, 1);
+    assertThat(ids(search(at(ConsistencyLevel.STRONG)))).containsExactly("x");
+    Callable<Boolean> hits = () -> search(at(ConsistencyLevel.EVENTUAL)).consistency().cacheHit();
+    Awaitility.await().until(hits);
+    cluster.staleCatalog = Optional.of(cluster.catalog);
+    cluster.collection("other", 2, 1, "l2");
+    Awaitility.await().during(Duration.ofMillis(500)).until(() -> !hits.call());
+    cluster.staleCatalog = Optional.empty();
+    Awaitility.await().until(hits);
   }
 
   @Test

@@ -42,6 +42,11 @@ public interface StorageNodeView {
   /** The catalog of the newest SYSTEM record that the node has seen. */
   Catalog catalog();
 
+  /** The stamp of that catalog, as far as it is known without asking another process. */
+  default long catalogStamp() {
+    return catalog().stamp();
+  }
+
   /**
    * Waits until {@link #catalog()} holds every SYSTEM record up to {@code stamp} and the node's
    * replicas of all its collections can be found by {@link #reader}. Does not ask the journal to

@@ -170,6 +170,11 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
     }
   }
 
+  @Override
+  public long catalogStamp() {
+    return replicas.catalogStamp();
+  }
+
   private static Catalog restored(CatalogResponse answer) {
     var collections = new ArrayList<CollectionState>(answer.getCollectionsCount());
     try {
