@@ -35,20 +35,28 @@ record Clause(List<List<String>> groups, List<Step> steps) {
 
   /** The pieces next to each other and in their order; a whole stands for its parts. */
   static Clause inOrder(List<Piece> pieces) {
-    int first = pieces.getFirst().position();
-    int last = pieces.getLast().position() + pieces.getLast().length();
-    if (pieces.getLast().position() == first) {
+    List<Step> steps = steps(pieces);
+    if (steps.isEmpty()) {
       return anyOf(pieces);
     }
     return new Clause(
         covers(pieces).values().stream().map(c -> c.stream().map(Piece::term).toList()).toList(),
-        pieces.stream()
-            .map(p ->
-                new Step(
-                    p.term(),
-                    p.position() - first,
-                    Math.min(last, p.position() + p.length()) - first))
-            .toList());
+        steps);
+  }
+
+  /** There are none if all pieces begin at one position. */
+  static List<Step> steps(List<Piece> pieces) {
+    int first = pieces.getFirst().position();
+    int last = pieces.getLast().position() + pieces.getLast().length();
+    List<Step> steps = new ArrayList<>();
+    if (pieces.getLast().position() != first) {
+      for (Piece p : pieces) {
+        steps.add(
+            new Step(
+                p.term(), p.position() - first, Math.min(last, p.position() + p.length()) - first));
+      }
+    }
+    return steps;
   }
 
   /** For each position, the pieces that cover it. */

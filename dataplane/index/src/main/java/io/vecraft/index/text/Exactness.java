@@ -1,15 +1,19 @@
 package io.vecraft.index.text;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.ReaderUtil;
-import org.apache.lucene.index.Term;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +27,24 @@ final class Exactness {
   private static final int SPELT = 1;
   private static final int IN_A_ROW = 2;
 
-  private record Field(FieldNames names, Clause phrase, List<Term> spellings) {}
+  /** Long words are rare, so most rows are decided by the first one. */
+  private static final Comparator<Cursor> LONGEST_FIRST =
+      (a, b) -> b.term.length() - a.term.length();
+
+  /**
+   * @param required terms without which a row can have neither bit
+   */
+  private record Field(
+      Clause phrase, Map<String, Cursor> terms, List<Cursor> required, List<Cursor> spellings) {}
 
   private final TextView view;
   private final Runnable check;
   private final List<Field> fields = new ArrayList<>();
 
-  // The segment that is being read, and its postings that have been opened.
+  // The segment that is being read, and what has been opened in it.
   private int segment;
-  private final Map<Term, Optional<PostingsEnum>> opened = new HashMap<>();
+  private final Map<String, TermsEnum> dictionaries = new HashMap<>();
+  private final List<Cursor> opened = new ArrayList<>();
 
   /** It changes no score unless the query has typed words and a field with spellings. */
   Exactness(RankingQuery query, TextView view, Runnable check) {
@@ -49,15 +62,28 @@ final class Exactness {
   private void add(FieldNames names, List<Piece> all) {
     List<Piece> pieces = Words.withoutPairedCharacters(all, true);
     pieces.removeIf(piece -> piece.kind() == Piece.Kind.LOOSE);
-    List<Term> spellings = new ArrayList<>();
+    Map<String, Cursor> terms = new HashMap<>();
+    List<Cursor> required = new ArrayList<>();
+    List<Cursor> spellings = new ArrayList<>();
+    // Compounds and words with several stems can be in a row in several ways.
+    boolean oneWay = pieces.size() > 1;
     for (Piece piece : pieces) {
+      oneWay &= piece.kind() == Piece.Kind.WORD && piece.length() == 1;
+      required.add(
+          terms.computeIfAbsent(
+              piece.term(), term -> new Cursor(names.terms(), term, PostingsEnum.PAYLOADS)));
       if (!piece.spelling().isEmpty()) {
-        spellings.add(new Term(names.spellings(), piece.spelling()));
+        spellings.add(new Cursor(names.spellings(), piece.spelling(), PostingsEnum.NONE));
       }
     }
-    // Long words are rare, so most rows are decided by the first one.
-    spellings.sort((a, b) -> b.bytes().length - a.bytes().length);
-    fields.add(new Field(names, Clause.inOrder(pieces), spellings));
+    required.sort(LONGEST_FIRST);
+    spellings.sort(LONGEST_FIRST);
+    fields.add(
+        new Field(
+            new Clause(List.of(), Clause.steps(pieces)),
+            terms,
+            oneWay ? required : List.of(),
+            spellings));
   }
 
   /** A score of BM25 with room for the two bits. */
@@ -89,39 +115,72 @@ final class Exactness {
     int owner = ReaderUtil.subIndex(row, view.reader().leaves());
     if (owner != segment) {
       segment = owner;
+      opened.forEach(cursor -> cursor.isOpen = false);
       opened.clear();
+      dictionaries.clear();
     }
+    int document = row - view.reader().leaves().get(segment).docBase;
     int best = 0;
     for (Field field : fields) {
-      best =
-          Math.max(best, (isInARow(field, row) ? IN_A_ROW : 0) | (isSpelt(field, row) ? SPELT : 0));
+      if (hasAll(field.required, document)) {
+        best =
+            Math.max(
+                best,
+                (isInARow(field, document) ? IN_A_ROW : 0)
+                    | (hasAll(field.spellings, document) ? SPELT : 0));
+      }
     }
     return best;
   }
 
-  private boolean isSpelt(Field field, int row) {
-    for (Term spelling : field.spellings) {
-      if (at(row, spelling, PostingsEnum.NONE) == null) {
+  private static boolean hasAll(List<Cursor> terms, int document) {
+    for (Cursor term : terms) {
+      if (term.at(document) == null) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean isInARow(Field field, int row) {
+  private static boolean isInARow(Field field, int document) {
     return !field.phrase.steps().isEmpty()
-        && field.phrase.isInOrder(term ->
-            OrderQuery.places(at(row, new Term(field.names.terms(), term), PostingsEnum.PAYLOADS)));
+        && field.phrase.isInOrder(
+            term -> OrderQuery.places(Objects.requireNonNull(field.terms.get(term)).at(document)));
   }
 
-  /** The postings of a term, standing at the row; null if that lacks the term. */
-  private @Nullable PostingsEnum at(int row, Term term, int flags) {
-    LeafReaderContext leaf = view.reader().leaves().get(segment);
-    Optional<PostingsEnum> postings =
-        opened.computeIfAbsent(
-            term,
-            _ ->
-                TextView.unchecked(() -> Optional.ofNullable(leaf.reader().postings(term, flags))));
-    return OrderQuery.at(postings.orElse(null), row - leaf.docBase);
+  /** The postings of a term, opened on first use in each segment. */
+  private final class Cursor {
+    private final String field;
+    private final String term;
+    private final int flags;
+    private @Nullable PostingsEnum postings;
+    private boolean isOpen;
+
+    Cursor(String field, String term, int flags) {
+      this.field = field;
+      this.term = term;
+      this.flags = flags;
+    }
+
+    /** The postings, standing at the document; null if that lacks the term. */
+    @Nullable PostingsEnum at(int document) {
+      if (!isOpen) {
+        postings = TextView.unchecked(this::open).orElse(null);
+        isOpen = true;
+        opened.add(this);
+      }
+      return OrderQuery.at(postings, document);
+    }
+
+    private Optional<PostingsEnum> open() throws IOException {
+      TermsEnum dictionary = dictionaries.get(field);
+      if (dictionary == null) {
+        dictionary = Terms.getTerms(view.reader().leaves().get(segment).reader(), field).iterator();
+        dictionaries.put(field, dictionary);
+      }
+      return dictionary.seekExact(new BytesRef(term))
+          ? Optional.of(dictionary.postings(null, flags))
+          : Optional.empty();
+    }
   }
 }

@@ -10,6 +10,7 @@ import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.ConjunctionUtils;
 import org.apache.lucene.search.ConstantScoreScorer;
 import org.apache.lucene.search.ConstantScoreWeight;
+import org.apache.lucene.search.DocAndFloatFeatureBuffer;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.QueryVisitor;
@@ -28,6 +29,7 @@ final class MergedGroup extends Query {
   private final TermGroup group;
   private final VisibleRows visible;
   private final List<MergedPostings> bySegment = new ArrayList<>();
+  private final DocAndFloatFeatureBuffer block = new DocAndFloatFeatureBuffer();
 
   MergedGroup(TermGroup group, FieldNames names, TextView view, VisibleRows visible)
       throws IOException {
@@ -42,7 +44,8 @@ final class MergedGroup extends Query {
       if (!group.prefix().isEmpty()) {
         segment.addCompletions(Terms.getTerms(leaf.reader(), names.spellings()).iterator());
       }
-      bySegment.add(segment.sums.keep(document -> visible.test().test(leaf.docBase + document)));
+      segment.sums.keep(leaf.docBase, visible.test());
+      bySegment.add(segment.sums);
     }
   }
 
@@ -62,12 +65,12 @@ final class MergedGroup extends Query {
   private final class Segment {
     final LeafReaderContext leaf;
     final int bound;
-    final MergedPostings.Sums sums;
+    final MergedPostings sums;
 
     Segment(LeafReaderContext leaf, int bound) {
       this.leaf = leaf;
       this.bound = bound;
-      this.sums = new MergedPostings.Sums(bound);
+      this.sums = new MergedPostings(bound);
     }
 
     void addMember(TermsEnum dictionary, List<String> member) throws IOException {
@@ -93,7 +96,20 @@ final class MergedGroup extends Query {
       }
     }
 
+    private void addInBlocks(PostingsEnum term) throws IOException {
+      for (int next = term.nextDoc(); next < bound; next = term.docID()) {
+        term.nextPostings(bound, block);
+        for (int i = 0; i < block.size; i++) {
+          sums.add(block.docs[i], (int) block.features[i]);
+        }
+      }
+    }
+
     private void add(PostingsEnum... terms) throws IOException {
+      if (terms.length == 1 && visible.among().isEmpty()) {
+        addInBlocks(terms[0]);
+        return;
+      }
       WantedRows rows =
           visible.candidates(
               terms.length == 1 ? terms[0] : ConjunctionUtils.intersectIterators(List.of(terms)),

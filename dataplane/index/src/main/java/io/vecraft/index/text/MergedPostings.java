@@ -1,55 +1,77 @@
 package io.vecraft.index.text;
 
-import java.io.IOException;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.search.DocAndFloatFeatureBuffer;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The visible documents of one segment that have a {@link TermGroup}, ascending.
- *
- * @param size how many places of the arrays are used
- */
-@SuppressWarnings("ArrayRecordComponent")
-record MergedPostings(int[] documents, int[] frequencies, int size, int frequencyMax) {
-  /** Sums frequencies in pages that are allocated on first use, as most groups are rare. */
-  static final class Sums {
-    private final int[][] pages;
-    private final long[] present;
+/** The documents of one segment that have a {@link TermGroup}, with summed frequencies. */
+final class MergedPostings {
 
-    Sums(int documents) {
-      present = new long[Math.ceilDiv(documents, Long.SIZE)];
-      pages = new int[present.length][];
+  private static final int PAGE_BITS = 8;
+  private static final int PAGE = 1 << PAGE_BITS;
+
+  private final FixedBitSet present;
+
+  /** A byte for each document. Pages are allocated on first use, as most groups are rare. */
+  private final byte[][] pages;
+
+  /** What a frequency has beyond its byte. */
+  private final Map<Integer, Integer> excess = new HashMap<>();
+
+  private int size;
+  private int frequencyMax;
+
+  MergedPostings(int documents) {
+    present = new FixedBitSet(documents);
+    pages = new byte[Math.ceilDiv(documents, PAGE)][];
+  }
+
+  void add(int document, int frequency) {
+    byte[] page = pages[document >> PAGE_BITS];
+    if (page == null) {
+      page = new byte[PAGE];
+      pages[document >> PAGE_BITS] = page;
     }
-
-    void add(int document, int frequency) {
-      int page = document / Long.SIZE;
-      if (present[page] == 0) {
-        pages[page] = new int[Long.SIZE];
-      }
-      present[page] |= 1L << document;
-      pages[page][document % Long.SIZE] += frequency;
+    present.set(document);
+    int sum = page[document & (PAGE - 1)] + frequency;
+    page[document & (PAGE - 1)] = (byte) Math.min(sum, Byte.MAX_VALUE);
+    if (sum > Byte.MAX_VALUE) {
+      excess.merge(document, sum - Byte.MAX_VALUE, Integer::sum);
     }
+  }
 
-    MergedPostings keep(IntPredicate visible) {
-      int[] documents = new int[Arrays.stream(present).mapToInt(Long::bitCount).sum()];
-      int[] frequencies = new int[documents.length];
-      int size = 0;
-      int frequencyMax = 0;
-      for (int page = 0; page < present.length; page++) {
-        for (long bits = present[page]; bits != 0; bits &= bits - 1) {
-          int place = Long.numberOfTrailingZeros(bits);
-          if (visible.test(page * Long.SIZE + place)) {
-            documents[size] = page * Long.SIZE + place;
-            frequencies[size++] = pages[page][place];
-            frequencyMax = Math.max(frequencyMax, pages[page][place]);
-          }
+  /** Ends the adding, and removes the documents whose rows are not visible. */
+  void keep(int firstRow, IntPredicate visible) {
+    long[] words = present.getBits();
+    for (int word = 0; word < words.length; word++) {
+      for (long bits = words[word]; bits != 0; bits &= bits - 1) {
+        int document = word * Long.SIZE + Long.numberOfTrailingZeros(bits);
+        if (visible.test(firstRow + document)) {
+          frequencyMax = Math.max(frequencyMax, frequency(document));
+        } else {
+          words[word] ^= Long.lowestOneBit(bits);
         }
       }
-      return new MergedPostings(documents, frequencies, size, frequencyMax);
     }
+    size = present.cardinality();
+  }
+
+  int size() {
+    return size;
+  }
+
+  int frequencyMax() {
+    return frequencyMax;
+  }
+
+  private int frequency(int document) {
+    int low = pages[document >> PAGE_BITS][document & (PAGE - 1)];
+    return low < Byte.MAX_VALUE ? low : low + excess.getOrDefault(document, 0);
   }
 
   /** Postings with frequencies and without positions. */
@@ -58,7 +80,7 @@ record MergedPostings(int[] documents, int[] frequencies, int size, int frequenc
   }
 
   private final class Cursor extends PostingsEnum {
-    private int at = -1;
+
     private int document = -1;
 
     @Override
@@ -68,19 +90,40 @@ record MergedPostings(int[] documents, int[] frequencies, int size, int frequenc
 
     @Override
     public int nextDoc() {
-      document = ++at < size ? documents[at] : NO_MORE_DOCS;
+      return advance(document + 1);
+    }
+
+    @Override
+    public int advance(int target) {
+      document = target < present.length() ? present.nextSetBit(target) : NO_MORE_DOCS;
       return document;
     }
 
-    /** Merging has read every posting, so skipping would save little. */
     @Override
-    public int advance(int target) throws IOException {
-      return slowAdvance(target);
+    public void nextPostings(int upTo, DocAndFloatFeatureBuffer into) {
+      into.growNoCopy(PAGE + Long.SIZE);
+      long[] words = present.getBits();
+      int end = Math.min(upTo, present.length());
+      int count = 0;
+      int from = document;
+      while (from < end && count < PAGE) {
+        int to = Math.min(end, (from | (Long.SIZE - 1)) + 1);
+        // Shifts count modulo 64, so these are the bits from the one up to the other.
+        long bits = (words[from / Long.SIZE] & (-1L >>> -to)) >>> from;
+        for (; bits != 0; bits &= bits - 1) {
+          int found = from + Long.numberOfTrailingZeros(bits);
+          into.docs[count] = found;
+          into.features[count++] = frequency(found);
+        }
+        from = to;
+      }
+      into.size = count;
+      advance(from);
     }
 
     @Override
     public int freq() {
-      return frequencies[at];
+      return frequency(document);
     }
 
     @Override
