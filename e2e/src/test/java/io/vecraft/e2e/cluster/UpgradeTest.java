@@ -61,6 +61,10 @@ class UpgradeTest {
   private static final String NEW_READ =
       "{\"k\":0,\"total\":true,\"consistency_level\":\"strong\"}";
 
+  /** An older storage node that ignored this group would find nothing. */
+  private static final String SYNONYM =
+      "{\"query\":{\"text\":\"crimson\",\"synonyms\":[[\"crimson\",\"red\"]]}}";
+
   @TempDir Path directory;
 
   private final List<String> upgraded = new ArrayList<>();
@@ -172,11 +176,14 @@ class UpgradeTest {
       JsonNode count = send(rest, "POST", AT + KeptAnswers.ARTICLES + "/vectors/count", STRONG);
       assertThat(send(rest, "POST", path, NEW_READ).at("/total/count"))
           .isEqualTo(count.required("count"));
+      assertThat(send(rest, "POST", path, SYNONYM).required("results")).isNotEmpty();
     } else {
-      Rest.Reply refused = rest.send("POST", path, "", NEW_READ);
-      assertThat(refused.code()).as("%s", refused).isEqualTo("unavailable");
-      assertThat(message(refused))
-          .containsPattern("(query processor|storage node).* is older than");
+      for (String read : List.of(NEW_READ, SYNONYM)) {
+        Rest.Reply refused = rest.send("POST", path, "", read);
+        assertThat(refused.code()).as("%s", refused).isEqualTo("unavailable");
+        assertThat(message(refused))
+            .containsPattern("(query processor|storage node).* is older than");
+      }
     }
   }
 
