@@ -52,7 +52,7 @@ public final class Program {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // A short life: what the compiler of hot code would do comes too late anyway.
     command.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-ea"));
-    command.addAll(nativeAccess());
+    command.addAll(inherited());
     command.addAll(program);
     return List.copyOf(command);
   }
@@ -63,10 +63,12 @@ public final class Program {
     return Path.of(named == null ? "etcd" : named);
   }
 
-  private static List<String> nativeAccess() {
+  private static List<String> inherited() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag ->
-            flag.startsWith("--enable-native-access") || flag.startsWith("--sun-misc-unsafe"))
+            flag.startsWith("--enable-native-access")
+                || flag.startsWith("--sun-misc-unsafe")
+                || flag.startsWith("-Dvecraft.loan."))
         .toList();
   }
 

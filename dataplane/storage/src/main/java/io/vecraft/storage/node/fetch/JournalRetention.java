@@ -34,8 +34,12 @@ public final class JournalRetention {
   private static final long WHOLE_LOG = 1;
   private static final long NOTHING = Long.MAX_VALUE;
 
-  /** The receiver has verified and opened a checkpoint by then, and reports what it needs. */
-  private static final long TAKEN_OVER_NANOS = TimeUnit.MINUTES.toNanos(5);
+  /**
+   * The receiver has verified and opened a checkpoint by then, and reports what it needs. Tests
+   * with tiny shards shorten it.
+   */
+  private static final long TAKEN_OVER_NANOS =
+      TimeUnit.SECONDS.toNanos(Long.getLong("vecraft.loan.seconds", 300));
 
   private final ReplicaRegistry registry;
   private final Supplier<LongStream> undecided;
