@@ -1,5 +1,6 @@
 # Follows the table products into the cluster of small.yaml. The Secret shop-app has the URL of PostgreSQL, with its
-# password, in the entry uri; CloudNativePG makes such a Secret.
+# password, in the entry uri; CloudNativePG makes such a Secret. Prepare PostgreSQL as docs/postgres.md says:
+# until then the follower exits, and its log has the SQL for what is missing.
 apiVersion: vecraft.io/v1alpha1
 kind: Collection
 metadata:
