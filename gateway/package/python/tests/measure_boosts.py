@@ -9,12 +9,14 @@ import argparse
 import random
 import tempfile
 from datetime import datetime, timedelta, timezone
+from itertools import product
 from typing import Any
 
 import vecraft
 
 #: A record has 60 of them, so each is in about a quarter of the records.
-WORDS = [f"w{number}" for number in range(200)]
+#: They have no digits, with which each would count as an identifier of three terms.
+WORDS = ["".join(letters) for letters in product("bdfgklmprt", "aeiou", ["nd", "lk", "rp", "st"])]
 BOOSTS = {
     "time": {"field": "added", "half": "30d"},
     "number": {"field": "likes", "half": 100},
@@ -59,9 +61,10 @@ def main() -> None:
             parser.error("--records is too low for 1,000 candidates")
         shop.evaluate(queries, variants=variants)
         timed = shop.evaluate(queries, variants=variants).variants
-    print("| boost | median ms | added ms |\n|---|---|---|")
+    print("| boost | median ms | more than none | more than 1,000 candidates |\n|---|---|---|---|")
     for one in timed:
-        print(f"| {one.name} | {one.median_ms:.2f} | {one.median_ms - timed[0].median_ms:.2f} |")
+        added = " | ".join(f"{one.median_ms - base.median_ms:.2f}" for base in timed[:2])
+        print(f"| {one.name} | {one.median_ms:.2f} | {added} |")
 
 
 if __name__ == "__main__":

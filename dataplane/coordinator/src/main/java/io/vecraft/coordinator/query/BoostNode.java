@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,16 +95,18 @@ final class BoostNode implements Node {
   }
 
   private void read(List<Ranking> lists, Consumer<Ranking> then) {
-    var union = new LinkedHashMap<String, Candidate>();
-    lists.forEach(list -> list.hits().forEach(hit -> union.putIfAbsent(hit.id(), hit)));
-    List<Map<String, Candidate>> byId = lists.stream().map(Ranking::byId).toList();
+    Ranking union = lists.stream().reduce((front, next) -> next.after(front)).orElseThrow();
+    List<String> ids = union.ids();
+    // Only a formula reads the scores of the lists.
+    List<Map<String, Candidate>> byId =
+        replacesScores ? lists.stream().map(Ranking::byId).toList() : List.of();
     List<Set<String>> matching =
-        conditions.stream().map(condition -> matching(union.keySet(), condition)).toList();
-    var metadata = new HashMap<String, byte[]>();
+        conditions.stream().map(condition -> matching(ids, condition)).toList();
+    Map<String, byte[]> metadata = HashMap.newHashMap(ids.size());
     if (fields.getFieldsCount() > 0) {
       tree.rounds()
           .fetch(
-              union.keySet(),
+              ids,
               fields.build(),
               records ->
                   records.forEach(
@@ -115,7 +116,7 @@ final class BoostNode implements Node {
         .afterRound(() -> {
           // The sort is stable, so equal scores keep the order that they had.
           List<Candidate> hits =
-              union.values().stream()
+              union.hits().stream()
                   .map(hit ->
                       scored(
                           hit,
@@ -135,7 +136,7 @@ final class BoostNode implements Node {
   }
 
   /** A set that the next round fills with those of the records that meet the condition. */
-  private Set<String> matching(Set<String> ids, Optional<Filter> condition) {
+  private Set<String> matching(List<String> ids, Optional<Filter> condition) {
     var found = new HashSet<String>();
     tree.rounds()
         .askOwners(

@@ -128,7 +128,7 @@ final class Rounds {
     askOwners(
         ids,
         own -> ShardTask.newBuilder().setFetch(task.toBuilder().addAllIds(own)),
-        results -> then.accept(byId(results, new HashMap<>())));
+        results -> then.accept(byId(results, HashMap.newHashMap(ids.size()))));
   }
 
   /** Reads the records that the tasks which were asked last rank, in their round. */

@@ -3,9 +3,9 @@ package io.vecraft.index.metadata;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldWalker;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -43,15 +43,17 @@ public final class Projection {
     }
     try (JsonParser parser = FieldWalker.JSON.createParser(metadata)) {
       parser.nextToken();
-      return object(parser, metadata);
+      return object(parser, metadata, children.size());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private byte[] object(JsonParser parser, byte[] metadata) throws IOException {
-    var out = new ByteArrayOutputStream();
+  /** It stops reading once it has met so many of its keys. */
+  private byte[] object(JsonParser parser, byte[] metadata, int wanted) throws IOException {
+    var out = new ByteArrayBuilder(64);
     out.write('{');
+    int met = 0;
     for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
       Projection child = children.get(key);
       JsonToken token = parser.nextToken();
@@ -61,25 +63,28 @@ public final class Projection {
         writeKey(key, out);
         out.write(metadata, start, (int) parser.currentLocation().getByteOffset() - start);
       } else if (child != null && token == JsonToken.START_OBJECT) {
-        byte[] inner = child.object(parser, metadata);
+        byte[] inner = child.object(parser, metadata, Integer.MAX_VALUE);
         if (inner.length > "{}".length()) {
           writeKey(key, out);
-          out.writeBytes(inner);
+          out.write(inner);
         }
       } else {
         parser.skipChildren();
+      }
+      if (child != null && ++met == wanted) {
+        break;
       }
     }
     out.write('}');
     return out.toByteArray();
   }
 
-  private static void writeKey(String key, ByteArrayOutputStream out) {
+  private static void writeKey(String key, ByteArrayBuilder out) {
     if (out.size() > 1) {
       out.write(',');
     }
     out.write('"');
-    out.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(key));
+    out.write(JsonStringEncoder.getInstance().quoteAsUTF8(key));
     out.write('"');
     out.write(':');
   }
