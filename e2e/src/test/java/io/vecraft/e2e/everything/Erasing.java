@@ -17,6 +17,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,6 +72,8 @@ final class Erasing {
   }
 
   void run() throws IOException {
+    // The journal's clock is then ahead of the gateways' machines.
+    database.jump();
     create();
     write(GONE);
     snapshot("first");
@@ -91,12 +94,12 @@ final class Erasing {
     }
 
     api.ok("PATCH", "/collections/marked", "{\"shards\":4}");
-    List<String> erasures = erase();
+    List<String> erasures = new ArrayList<>(erase());
     assertThat(records(api)).isEqualTo(snapshots.get("second"));
     post(MIXED, "/collections/marked/vectors", "{'vectors':[%s]}", plain("again"));
     List<JsonNode> left = records(api);
     assertThat(left).hasSize(snapshots.get("second").size() + 1);
-    disturb(erasures.getFirst());
+    erasures.add(disturb(erasures.getFirst()));
     // A node that has lent a checkpoint needs the journal for five minutes of real time.
     api.happensWithin(
         Duration.ofMinutes(5),
@@ -206,12 +209,17 @@ final class Erasing {
         .toList();
   }
 
-  /** Ends a process before the shards are cleaned, and another while journal and archive are. */
-  private void disturb(String erasure) throws IOException {
+  /**
+   * Ends a process before the shards are cleaned, and another while journal and archive are.
+   * Returns a further erasure, which has missed the first pass.
+   */
+  private String disturb(String erasure) throws IOException {
     server.restart(dice, server.hasProcesses());
     api.await(() -> "the split", () -> Split.isFinished(api.get("/collections/marked").ok()));
     api.ok("POST", "/collections/marked/compact", "");
     await(erasure, status -> status.at("/places/1").has("until"));
+    String late =
+        post(GONE, "/erasures", "{'collection':'texts','scope':'tenant'}").required("id").asText();
     if (server instanceof Cluster cluster) {
       // Nothing is damaged: the node is only absent.
       server.damage(
@@ -228,6 +236,7 @@ final class Erasing {
     database.jump();
     await(erasure, status -> status.at("/places/1/state").asText().equals("clean"));
     server.restart(dice, server.hasProcesses());
+    return late;
   }
 
   /** Leaves marks in the former partitions of the shards. */

@@ -7,6 +7,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
@@ -115,8 +116,10 @@ final class ErasureLoop implements AutoCloseable {
     nextRound = Deadline.afterMillis(Math.min(unchanged.elapsed().toMillis() / 20, PAUSE_MS_MAX));
   }
 
+  /** By the journal's clock, which has stamped the last pass. This machine's may be behind it. */
   private long nowMs() {
-    return ExpiryField.now(cluster).toEpochMilli();
+    return Stamp.millis(
+        Waits.await(cluster.clock().ask(), Deadline.afterMillis(STEP_MILLIS), "the clock"));
   }
 
   private void round() {
@@ -125,8 +128,9 @@ final class ErasureLoop implements AutoCloseable {
     ListMultimap<String, ErasureFinding> findings = hide(waiting);
     findings.putAll(clean(catalog.erasures().cleaning()));
     long passMs = Stamp.millis(catalog.cluster().getCleaningStamp()) + interval.toMillis();
+    long nowMs = nowMs();
     // Half of the room stays for the erasures that come during a pass.
-    boolean due = passMs <= nowMs() || ErasureChanges.fullness(catalog.cluster()) > 0.5;
+    boolean due = passMs <= nowMs || ErasureChanges.fullness(catalog.cluster()) > 0.5;
     Map<String, ErasureLog.Entry> logged = log.all();
     var operations = new ArrayList<Operation>();
     for (PendingErasure erasure : catalog.erasures().all()) {
@@ -153,7 +157,7 @@ final class ErasureLoop implements AutoCloseable {
                 .setFinishErasure(FinishErasure.newBuilder().setId(id(erasure)))
                 .build());
       } else if (report.getBeginsCleaning()
-          || isNews(report.getFindingsList(), logged.get(id(erasure)))) {
+          || isNews(report.getFindingsList(), logged.get(id(erasure)), nowMs)) {
         report.getFindingsList().stream()
             .filter(ErasureFinding::getBlocked)
             .forEach(finding ->
@@ -217,12 +221,13 @@ final class ErasureLoop implements AutoCloseable {
     return findings;
   }
 
-  private boolean isNews(List<ErasureFinding> findings, ErasureLog.@Nullable Entry last) {
+  private static boolean isNews(
+      List<ErasureFinding> findings, ErasureLog.@Nullable Entry last, long nowMs) {
     if (last == null || last.status().findings().equals(findings)) {
       return false;
     }
     long pause = (last.reports().count() - PROMPT_REPORTS) * FURTHER_REPORT_MS;
-    return pause <= 0 || Stamp.millis(last.reports().lastStamp()) + pause <= nowMs();
+    return pause <= 0 || Stamp.millis(last.reports().lastStamp()) + pause <= nowMs;
   }
 
   private void requireOpen() {
