@@ -127,9 +127,10 @@ final class Table {
    * labels of enums, partitions, rewrites, and the publication.
    */
   String fingerprint(Sql sql, String publication) throws SQLException {
+    // A prepared query of PostgreSQL 15 may not notice that its user has lost BYPASSRLS.
     return sql.text(
         """
-        SELECT encode(sha256(convert_to(concat_ws('|', to_regclass(?)::oid,
+        SELECT encode(sha256(convert_to(concat_ws('|', to_regclass(?)::oid, nullif(row_security_active(?::oid), false),
           (SELECT array_agg((attnum, attname, atttypid, atttypmod,
               ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = atttypid ORDER BY oid),
               (SELECT oid FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum AND attgenerated <> '')) ORDER BY attnum)
@@ -143,6 +144,7 @@ final class Table {
         """
             .formatted(LEAVES),
         name,
+        oid,
         oid,
         oid,
         publication);
