@@ -62,6 +62,8 @@ public final class FollowedCollection {
 
   private ObjectNode fields() {
     if (position.version() == 0) {
+      // A mistyped name gets the answer of the server.
+      api.get(RestClient.path(name));
       throw new ApiException(
           404, "not_found", "the collection " + name + " follows no table", "", "");
     }

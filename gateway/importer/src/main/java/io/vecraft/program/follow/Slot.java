@@ -108,7 +108,7 @@ public record Slot(String name) {
               + " belongs to another database or program; choose a name with --slot");
     }
     if (is(sql, "active")) {
-      throw new SQLException("another follower reads the slot " + name);
+      throw new SQLException("another follower reads the slot " + name + ", and must stop first");
     }
   }
 

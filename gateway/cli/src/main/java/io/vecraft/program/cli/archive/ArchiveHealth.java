@@ -95,7 +95,9 @@ public record ArchiveHealth(ObjectNode json) {
 
   private String range() {
     if (!json.has("newest")) {
-      return hasProblem() ? "nothing" : "nothing yet, the first upload is in progress";
+      return hasProblem()
+          ? "not known, because of the problem below"
+          : "nothing yet, the first upload is in progress";
     }
     return json.at("/oldest/time").asText() + " to " + json.at("/newest/time").asText();
   }

@@ -207,7 +207,11 @@ public final class JournalCleaner implements AutoCloseable {
       long until = end.getValue() + Math.max(retries, window.get().toMillis() * MILLISECOND);
       if (request.getNow() <= until) {
         return obstacle
-            .setDetail(", and is kept for retries and time travel")
+            .setDetail(
+                ", and is kept for retries and time travel: "
+                    + (window.get().toMillis() * MILLISECOND > retries
+                        ? "the longest time_travel_window_s of all collections"
+                        : "--dedup-window-s"))
             .setUntilMs(Stamp.millis(until));
       }
       // Only records move the deduplication window, and a crash may take back those of the open
