@@ -277,7 +277,8 @@ def cost(port: str, *sets: str) -> Figures:
     """The queries have three words that are too common to be taken for typos."""
     texts = {str(number): text for number, text in enumerate(documents_of(sets))}
     made, seconds = {}, defaultdict(list)
-    for engine in [WITH, WITHOUT] * 3:
+    # The server gets faster while its code is compiled, so neither may always come last.
+    for engine in [WITH, WITHOUT, WITHOUT, WITH] * 5:
         made[engine], took = timed(Vecraft, port, texts, TEXT_FIELDS[engine])
         seconds[engine].append(took)
     records = Counter(w for text in texts.values() for w in set(WORD.findall(text.lower())))
@@ -288,7 +289,7 @@ def cost(port: str, *sets: str) -> Figures:
     times = in_turns({engine: own.search for engine, own in made.items()}, queries)
     without_index = Vecraft(port, texts, {}).size()
     figures = {
-        "writing and indexing, s": [min(seconds[engine]) for engine in made],
+        "writing and indexing, s": [statistics.median(seconds[engine][4:]) for engine in made],
         "median query, ms": [statistics.median(times[engine]) for engine in made],
         "text index, MiB": [(own.size() - without_index) / 2**20 for own in made.values()],
     }
