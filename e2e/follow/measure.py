@@ -64,11 +64,22 @@ def first_copy(shop: Shop, rows: int, dimension: int) -> tuple[float, float]:
     return imported / copied, peak
 
 
+def await_graph(shop: Shop) -> None:
+    """Otherwise a phase would pay for linking the vectors of the one before it."""
+    while any(
+        replica["not_indexed_vectors"]
+        for shard in shop.server.http.get(shop.path).json()["shard_states"]
+        for replica in shard["replicas"]
+    ):
+        time.sleep(0.5)
+
+
 def under_load(shop: Shop, seconds: int, *options: object) -> tuple[float, float]:
     """Returns the updates/s, counted until the last is published, and the P99 of the lag."""
     command = ["-n", "-M", "prepared", "-c", 8, "-T", seconds, "-f", "update.sql"]
     waiting: list[tuple[str, float]] = []
     lags = []
+    await_graph(shop)
     began = time.monotonic()
     with ThreadPoolExecutor() as threads, shop.connect() as sql:
         load = threads.submit(lambda: shop.postgres.run("pgbench", *command, *options, shop.url))
@@ -104,7 +115,7 @@ def main() -> int:
         server = host.start()
         (postgres.folder / "update.sql").write_text(
             f"\\set id random(1, {given.rows})\n"
-            f"UPDATE t SET price = price + 1, vector = {vector(given.dimension)} WHERE id = :id"
+            f"UPDATE t SET price = price + 1, vector = {vector(given.dimension)} WHERE id = :id;\n"
         )
         with closing(Shop(postgres, server, host.directory)) as shop:
             small_share, small_peak = first_copy(shop, given.rows, given.dimension)
