@@ -39,7 +39,8 @@ def import_seconds(shop: Shop) -> float:
     with shop.connect() as sql, sql.cursor().copy(query) as rows, file.open("wb") as out:
         out.writelines(rows)
     began = time.monotonic()
-    shop.server.run("import", file, "--collection", "imported", "--no-wait")
+    options = ["--collection", "imported", "--no-wait", "--endpoint", shop.server.endpoint]
+    subprocess.run([LAUNCHER, "import", file, *options], check=True, stdout=sys.stderr)
     seconds = time.monotonic() - began
     drop(shop, "imported")
     return seconds
