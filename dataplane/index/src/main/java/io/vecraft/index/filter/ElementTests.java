@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** Tests of one element of a field, which is given with the metadata that it lies in. */
 final class ElementTests {
-  private static final ObjectMapper MAPPER = new ObjectMapper(FieldWalker.JSON.copy());
+  static final ObjectMapper MAPPER = new ObjectMapper(FieldWalker.JSON.copy());
 
   private ElementTests() {}
 
@@ -48,7 +48,7 @@ final class ElementTests {
     };
   }
 
-  static Optional<GeoPoint> place(byte[] metadata, Elements.Element element) {
+  private static Optional<GeoPoint> place(byte[] metadata, Elements.Element element) {
     try {
       return element.isObject()
           ? GeoPoint.of(MAPPER.readTree(metadata, element.from(), element.to() - element.from()))

@@ -48,7 +48,12 @@ public record GeoPoint(double lat, double lon) {
   /** The distance on a sphere. StrictMath gives the same bits on every replica. */
   public double metersTo(GeoPoint other) {
     double north = StrictMath.sin(Math.toRadians(other.lat - lat) / 2);
-    double east = StrictMath.sin(Math.toRadians(Math.IEEEremainder(other.lon - lon, 360)) / 2);
+    double degrees = other.lon - lon;
+    // The remainder is slow, and changes nothing within half a turn.
+    double east =
+        StrictMath.sin(
+            Math.toRadians(Math.abs(degrees) < 180 ? degrees : Math.IEEEremainder(degrees, 360))
+                / 2);
     double parallels =
         StrictMath.cos(Math.toRadians(lat)) * StrictMath.cos(Math.toRadians(other.lat));
     double haversine = north * north + parallels * east * east;

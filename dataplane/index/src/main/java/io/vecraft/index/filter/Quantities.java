@@ -1,5 +1,6 @@
 package io.vecraft.index.filter;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +25,20 @@ public final class Quantities {
 
   /** A reader of places, as meters from the origin. */
   public static Function<byte[], List<Double>> meters(FieldPath field, GeoPoint origin) {
-    return metadata ->
-        Elements.of(metadata, field).list().stream()
-            .map(element ->
-                ElementTests.place(metadata, element).map(origin::metersTo).orElse(Double.NaN))
-            .toList();
+    return metadata -> {
+      var values = new ArrayList<Double>(1);
+      PathWalk.Visitor measure =
+          parser -> {
+            JsonNode value = ElementTests.MAPPER.readTree(parser);
+            if (!value.isNull()) {
+              for (JsonNode element : value.isArray() ? value : List.of(value)) {
+                values.add(GeoPoint.of(element).map(origin::metersTo).orElse(Double.NaN));
+              }
+            }
+          };
+      new PathWalk(field, measure).walk(metadata);
+      return values;
+    };
   }
 
   /** Since 1970. */

@@ -44,7 +44,9 @@ final class MergedGroup extends Query {
       if (!group.prefix().isEmpty()) {
         segment.addCompletions(Terms.getTerms(leaf.reader(), names.spellings()).iterator());
       }
-      segment.sums.keep(leaf.docBase, visible.test());
+      if (!visible.test().equals(VisibleRows.EVERY)) {
+        segment.sums.keep(leaf.docBase, visible.test());
+      }
       bySegment.add(segment.sums);
     }
   }

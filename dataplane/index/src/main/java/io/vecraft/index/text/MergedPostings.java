@@ -23,7 +23,6 @@ final class MergedPostings {
   /** What a frequency has beyond its byte. */
   private final Map<Integer, Integer> excess = new HashMap<>();
 
-  private int size;
   private int frequencyMax;
 
   MergedPostings(int documents) {
@@ -41,30 +40,29 @@ final class MergedPostings {
     int sum = page[document & (PAGE - 1)] + frequency;
     page[document & (PAGE - 1)] = (byte) Math.min(sum, Byte.MAX_VALUE);
     if (sum > Byte.MAX_VALUE) {
-      excess.merge(document, sum - Byte.MAX_VALUE, Integer::sum);
+      sum = Byte.MAX_VALUE + excess.merge(document, sum - Byte.MAX_VALUE, Integer::sum);
     }
+    frequencyMax = Math.max(frequencyMax, sum);
   }
 
-  /** Ends the adding, and removes the documents whose rows are not visible. */
+  /** Removes the documents whose rows are not visible. */
   void keep(int firstRow, IntPredicate visible) {
     long[] words = present.getBits();
     for (int word = 0; word < words.length; word++) {
       for (long bits = words[word]; bits != 0; bits &= bits - 1) {
         int document = word * Long.SIZE + Long.numberOfTrailingZeros(bits);
-        if (visible.test(firstRow + document)) {
-          frequencyMax = Math.max(frequencyMax, frequency(document));
-        } else {
+        if (!visible.test(firstRow + document)) {
           words[word] ^= Long.lowestOneBit(bits);
         }
       }
     }
-    size = present.cardinality();
   }
 
   int size() {
-    return size;
+    return present.cardinality();
   }
 
+  /** No document has a higher frequency. */
   int frequencyMax() {
     return frequencyMax;
   }
@@ -75,13 +73,16 @@ final class MergedPostings {
   }
 
   /** Postings with frequencies and without positions. */
-  PostingsEnum open() {
+  Cursor open() {
     return new Cursor();
   }
 
-  private final class Cursor extends PostingsEnum {
+  final class Cursor extends PostingsEnum {
 
     private int document = -1;
+
+    /** Blocks leave out the documents of a lower frequency. */
+    int least = 1;
 
     @Override
     public int docID() {
@@ -112,8 +113,10 @@ final class MergedPostings {
         long bits = (words[from / Long.SIZE] & (-1L >>> -to)) >>> from;
         for (; bits != 0; bits &= bits - 1) {
           int found = from + Long.numberOfTrailingZeros(bits);
+          int frequency = frequency(found);
           into.docs[count] = found;
-          into.features[count++] = frequency(found);
+          into.features[count] = frequency;
+          count += frequency >= least ? 1 : 0;
         }
         from = to;
       }
@@ -128,7 +131,7 @@ final class MergedPostings {
 
     @Override
     public long cost() {
-      return size;
+      return size();
     }
 
     @Override

@@ -40,6 +40,7 @@ final class TermCursor {
 
   private final SimScorer scorer;
   private final byte[] norms;
+  private final byte shortest;
   private final float scoreMax;
   private @Nullable PostingsEnum postings;
   private @Nullable MaxScoreCache blocks;
@@ -48,6 +49,7 @@ final class TermCursor {
     this.entry = entry;
     this.scorer = scorer;
     this.norms = norms.byDocument();
+    this.shortest = norms.shortest();
     // Each of the other documents has the term at least once.
     long frequencyMax = entry.occurrences() - entry.documents() + 1;
     this.scoreMax = scorer.score((float) frequencyMax, norms.shortest());
@@ -58,6 +60,7 @@ final class TermCursor {
     this.postings = group.open();
     this.scorer = scorer;
     this.norms = norms.byDocument();
+    this.shortest = norms.shortest();
     this.scoreMax = scorer.score((float) group.frequencyMax(), norms.shortest());
   }
 
@@ -81,9 +84,17 @@ final class TermCursor {
     return open.docID() < target ? open.advance(target) : open.docID();
   }
 
-  /** Leaves out blocks in which no document scores {@code needed}; returns where it stands. */
+  /**
+   * Leaves out documents that cannot score {@code needed}, which never falls; returns where it
+   * stands.
+   */
   int skipBelow(double needed) throws IOException {
     int target = postings().docID();
+    if (postings instanceof MergedPostings.Cursor group) {
+      while (group.least < Byte.MAX_VALUE && scorer.score(group.least, shortest) < needed) {
+        group.least++;
+      }
+    }
     while (blocks != null && needed > 0 && target != DocIdSetIterator.NO_MORE_DOCS) {
       int last = blocks.advanceShallow(target);
       if (last == DocIdSetIterator.NO_MORE_DOCS || blocks.getMaxScore(last) >= needed) {

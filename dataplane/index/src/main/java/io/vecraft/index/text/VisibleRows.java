@@ -20,7 +20,10 @@ import org.roaringbitmap.RoaringBitmap;
  * @param spend is given the postings that are about to be read, and may throw to end the work
  */
 public record VisibleRows(Optional<RoaringBitmap> among, IntPredicate test, LongConsumer spend) {
-  static final VisibleRows ALL = new VisibleRows(Optional.empty(), _ -> true, _ -> {});
+  /** All rows are visible, and need no test. */
+  public static final IntPredicate EVERY = _ -> true;
+
+  static final VisibleRows ALL = new VisibleRows(Optional.empty(), EVERY, _ -> {});
 
   /** Opening the postings of a term takes about as long as reading so many. */
   static final int OPENING = 50;

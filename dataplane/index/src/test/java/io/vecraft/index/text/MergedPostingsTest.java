@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
-import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.search.DocAndFloatFeatureBuffer;
 
 class MergedPostingsTest {
@@ -26,15 +25,16 @@ class MergedPostingsTest {
       merged.add(document, frequency);
       sums.merge(document, frequency, Integer::sum);
     }
+    assertThat(merged.frequencyMax()).isEqualTo(sums.values().stream().reduce(0, Math::max));
     merged.keep(5, row -> row % 7 != 0);
     sums.keySet().removeIf(document -> (5 + document) % 7 == 0);
     assertThat(merged.size()).isEqualTo(sums.size());
-    assertThat(merged.frequencyMax()).isEqualTo(sums.values().stream().reduce(0, Math::max));
 
-    PostingsEnum postings = merged.open();
+    MergedPostings.Cursor postings = merged.open();
     var block = new DocAndFloatFeatureBuffer();
     for (int from = 0, to; from < documents; from = to + dice.nextInt(100)) {
       to = from + 1 + dice.nextInt(700);
+      postings.least += dice.nextInt(3);
       Map<Integer, Integer> read = new TreeMap<>();
       for (int next = postings.advance(from); next < to; next = postings.docID()) {
         assertThat(postings.freq()).isEqualTo(sums.get(next));
@@ -43,7 +43,9 @@ class MergedPostingsTest {
           read.merge(block.docs[i], (int) block.features[i], Integer::sum);
         }
       }
-      assertThat(read).isEqualTo(sums.subMap(from, to));
+      var expected = new TreeMap<>(sums.subMap(from, to));
+      expected.values().removeIf(frequency -> frequency < postings.least);
+      assertThat(read).isEqualTo(expected);
     }
   }
 }

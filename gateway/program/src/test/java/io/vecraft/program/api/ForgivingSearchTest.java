@@ -158,6 +158,30 @@ class ForgivingSearchTest {
   }
 
   @Test
+  void skippingCompletionsLosesNoneOfTheBest() {
+    var random = new Random(1);
+    List<String> words = List.of("car", "cart", "carpet", "cat", "red", "blue", "green", "boat");
+    create(
+        "skipped",
+        "{}",
+        IntStream.range(0, 1_000)
+            .mapToObj(_ ->
+                random
+                    .ints(3 + random.nextInt(2), 0, words.size())
+                    .mapToObj(words::get)
+                    .collect(Collectors.joining(" ")))
+            .toArray(String[]::new));
+    for (String typed : List.of("ca", "car", "bo", "red ca", "red bl")) {
+      String all = found(search("skipped", typed, ",'prefix':true,'k':1000"));
+      for (int k : List.of(1, 10, 50)) {
+        assertThat(all)
+            .as(typed)
+            .startsWith(found(search("skipped", typed, ",'prefix':true,'k':" + k)) + " ");
+      }
+    }
+  }
+
+  @Test
   void exactlyWhatWasTypedComesFirstAlsoAtTheCut() {
     List<String> texts =
         List.of(

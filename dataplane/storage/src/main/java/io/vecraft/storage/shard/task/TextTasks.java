@@ -140,9 +140,10 @@ final class TextTasks {
 
   /** The rows that a search without a filter could return. */
   private VisibleRows visibleRows() {
+    var visible = new Visible(Narrowing.of(state, tenant, Optional.empty(), asOf, deadline));
     return new VisibleRows(
         tenant.map(TenantRows::visible),
-        new Visible(Narrowing.of(state, tenant, Optional.empty(), asOf, deadline))::accepts,
+        visible.noneEnded && visible.filter.isEmpty() ? VisibleRows.EVERY : visible::accepts,
         postings -> {
           limit.spend(postings);
           state.text().check(deadline);
