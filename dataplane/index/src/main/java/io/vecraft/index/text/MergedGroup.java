@@ -18,6 +18,7 @@ import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.IOConsumer;
 import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -35,19 +36,53 @@ final class MergedGroup extends Query {
       throws IOException {
     this.group = group;
     this.visible = visible;
+    // A round that is too long for its thread starts again on another, so it must fail before it
+    // reads.
+    for (LeafReaderContext leaf : view.leaves()) {
+      TermsEnum terms = Terms.getTerms(leaf.reader(), names.terms()).iterator();
+      for (List<String> member : group.members()) {
+        visible.spend().accept(VisibleRows.OPENING);
+        eachTerm(terms, member, visible::spendOn);
+      }
+      eachCompletion(leaf, names, visible::spendOn);
+    }
     for (LeafReaderContext leaf : view.leaves()) {
       var segment = new Segment(leaf, view.bound(leaf));
       TermsEnum terms = Terms.getTerms(leaf.reader(), names.terms()).iterator();
       for (List<String> member : group.members()) {
         segment.addMember(terms, member);
       }
-      if (!group.prefix().isEmpty()) {
-        segment.addCompletions(Terms.getTerms(leaf.reader(), names.spellings()).iterator());
-      }
+      eachCompletion(leaf, names, segment::addCompletion);
       if (!visible.test().equals(VisibleRows.EVERY)) {
         segment.sums.keep(leaf.docBase, visible.test());
       }
       bySegment.add(segment.sums);
+    }
+  }
+
+  /** Moves to each term of a member, and returns whether the dictionary has them all. */
+  private static boolean eachTerm(
+      TermsEnum dictionary, List<String> member, IOConsumer<TermsEnum> visitor) throws IOException {
+    for (String term : member) {
+      if (!dictionary.seekExact(new BytesRef(term))) {
+        return false;
+      }
+      visitor.accept(dictionary);
+    }
+    return true;
+  }
+
+  private void eachCompletion(
+      LeafReaderContext leaf, FieldNames names, IOConsumer<TermsEnum> visitor) throws IOException {
+    if (group.prefix().isEmpty()) {
+      return;
+    }
+    TermsEnum dictionary = Terms.getTerms(leaf.reader(), names.spellings()).iterator();
+    var prefix = new BytesRef(group.prefix());
+    BytesRef word =
+        dictionary.seekCeil(prefix) == TermsEnum.SeekStatus.END ? null : dictionary.term();
+    for (; word != null && StringHelper.startsWith(word, prefix); word = dictionary.next()) {
+      visitor.accept(dictionary);
     }
   }
 
@@ -68,6 +103,7 @@ final class MergedGroup extends Query {
     final LeafReaderContext leaf;
     final int bound;
     final MergedPostings sums;
+    @Nullable PostingsEnum reused;
 
     Segment(LeafReaderContext leaf, int bound) {
       this.leaf = leaf;
@@ -76,26 +112,16 @@ final class MergedGroup extends Query {
     }
 
     void addMember(TermsEnum dictionary, List<String> member) throws IOException {
-      visible.spend().accept(VisibleRows.OPENING);
-      var terms = new PostingsEnum[member.size()];
-      for (int i = 0; i < terms.length; i++) {
-        if (!dictionary.seekExact(new BytesRef(member.get(i)))) {
-          return;
-        }
-        terms[i] = visible.open(dictionary, null);
+      List<PostingsEnum> terms = new ArrayList<>();
+      if (eachTerm(dictionary, member, term -> terms.add(visible.open(term, null)))) {
+        add(terms.toArray(PostingsEnum[]::new));
       }
-      add(terms);
     }
 
-    void addCompletions(TermsEnum dictionary) throws IOException {
-      var prefix = new BytesRef(group.prefix());
-      BytesRef word =
-          dictionary.seekCeil(prefix) == TermsEnum.SeekStatus.END ? null : dictionary.term();
-      PostingsEnum postings = null;
-      for (; word != null && StringHelper.startsWith(word, prefix); word = dictionary.next()) {
-        postings = visible.open(dictionary, postings);
-        add(postings);
-      }
+    void addCompletion(TermsEnum dictionary) throws IOException {
+      PostingsEnum postings = visible.open(dictionary, reused);
+      reused = postings;
+      add(postings);
     }
 
     private void addInBlocks(PostingsEnum term) throws IOException {

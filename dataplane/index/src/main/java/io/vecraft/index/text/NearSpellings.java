@@ -71,6 +71,7 @@ public final class NearSpellings {
         for (BytesRef term = dictionary.next(); term != null; term = dictionary.next()) {
           String spelling = term.utf8ToString();
           if (QueryWords.hasOnlyLetters(spelling)) {
+            visible.spendOn(dictionary);
             WantedRows rows = visible.candidates(visible.open(dictionary, null), leaf);
             counts.merge(spelling, count(rows, view.bound(leaf), visible.test()), Long::sum);
           }

@@ -28,9 +28,14 @@ public record VisibleRows(Optional<RoaringBitmap> among, IntPredicate test, Long
   /** Opening the postings of a term takes about as long as reading so many. */
   static final int OPENING = 50;
 
-  /** Opens the postings of the term at which a dictionary stands. */
-  PostingsEnum open(TermsEnum dictionary, @Nullable PostingsEnum reused) throws IOException {
+  /** Announces the postings of the term at which a dictionary stands. */
+  void spendOn(TermsEnum dictionary) throws IOException {
     spend.accept((long) OPENING + dictionary.docFreq());
+  }
+
+  /** Opens postings that were announced, unless the work has to end meanwhile. */
+  PostingsEnum open(TermsEnum dictionary, @Nullable PostingsEnum reused) throws IOException {
+    spend.accept(0);
     return dictionary.postings(reused, PostingsEnum.FREQS);
   }
 
