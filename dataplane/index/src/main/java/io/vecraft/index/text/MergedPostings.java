@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** The documents of one segment that have a {@link TermGroup}, with summed frequencies. */
 final class MergedPostings {
 
-  private static final int PAGE_BITS = 8;
+  private static final int BLOCK = 256;
+
+  /** With smaller pages, finding the page of a posting would be a further cache miss. */
+  private static final int PAGE_BITS = 12;
+
   private static final int PAGE = 1 << PAGE_BITS;
 
   private final FixedBitSet present;
@@ -33,7 +37,7 @@ final class MergedPostings {
   void add(int document, int frequency) {
     byte[] page = pages[document >> PAGE_BITS];
     if (page == null) {
-      page = new byte[PAGE];
+      page = new byte[Math.min(PAGE, present.length())];
       pages[document >> PAGE_BITS] = page;
     }
     present.set(document);
@@ -102,12 +106,12 @@ final class MergedPostings {
 
     @Override
     public void nextPostings(int upTo, DocAndFloatFeatureBuffer into) {
-      into.growNoCopy(PAGE + Long.SIZE);
+      into.growNoCopy(BLOCK + Long.SIZE);
       long[] words = present.getBits();
       int end = Math.min(upTo, present.length());
       int count = 0;
       int from = document;
-      while (from < end && count < PAGE) {
+      while (from < end && count < BLOCK) {
         int to = Math.min(end, (from | (Long.SIZE - 1)) + 1);
         // Shifts count modulo 64, so these are the bits from the one up to the other.
         long bits = (words[from / Long.SIZE] & (-1L >>> -to)) >>> from;

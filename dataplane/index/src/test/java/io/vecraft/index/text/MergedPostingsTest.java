@@ -13,9 +13,10 @@ import org.apache.lucene.search.DocAndFloatFeatureBuffer;
 
 class MergedPostingsTest {
 
-  @Property(tries = 200)
+  @Property(tries = 100)
   void blocksAndSkipsGiveTheSumsOfVisibleDocuments(
-      @ForAll @IntRange(min = 1, max = 2_000) int documents, @ForAll long seed) throws IOException {
+      @ForAll @IntRange(min = 1, max = 10_000) int documents, @ForAll long seed)
+      throws IOException {
     var dice = new Random(seed);
     var merged = new MergedPostings(documents);
     var sums = new TreeMap<Integer, Integer>();
