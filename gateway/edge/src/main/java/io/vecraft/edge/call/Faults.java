@@ -1,6 +1,7 @@
 package io.vecraft.edge.call;
 
 import com.linecorp.armeria.common.ShuttingDownException;
+import com.linecorp.armeria.common.util.Exceptions;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -24,8 +25,8 @@ public final class Faults {
     if (cause instanceof VecraftException e) {
       return known(e);
     }
-    // A server that stops ends the requests that outlast its drain.
-    if (!(cause instanceof ShuttingDownException)) {
+    // A server that stops ends the requests that outlast its drain, and a client may disconnect.
+    if (!(cause instanceof ShuttingDownException) && !Exceptions.isStreamCancelling(cause)) {
       LOG.atError().addKeyValue("request_id", requestId).setCause(cause).log("unexpected failure");
     }
     return mayHaveWritten

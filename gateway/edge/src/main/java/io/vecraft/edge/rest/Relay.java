@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import io.vecraft.common.error.VecraftException;
@@ -16,8 +17,8 @@ import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.Traffic;
-import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -31,14 +32,15 @@ public final class Relay {
   private final RestService rest;
   private final String protocol;
   private final Exchange request;
-  private final InetAddress client;
+  private final ServiceRequestContext context;
   private boolean called;
 
-  private Relay(RestService rest, String protocol, Exchange request, InetAddress client) {
+  private Relay(
+      RestService rest, String protocol, Exchange request, ServiceRequestContext context) {
     this.rest = rest;
     this.protocol = protocol;
     this.request = request;
-    this.client = client;
+    this.context = context;
   }
 
   /** Answers a request, on a thread that may block. What it throws is an error of REST. */
@@ -62,7 +64,7 @@ public final class Relay {
       Route.Handler.Blocking relayed =
           (exchange, body) -> {
             exchange.call().permit().checkCaller();
-            var relay = new Relay(rest, protocol, exchange, context.clientAddress());
+            var relay = new Relay(rest, protocol, exchange, context);
             Reply reply = handler.answer(relay, body);
             return Answer.of(reply.status(), MediaType.JSON, HttpData.ofUtf8(reply.json()));
           };
@@ -113,13 +115,16 @@ public final class Relay {
       calls.withdraw(outer);
       called = true;
     }
+    if (route.writes()) {
+      Objects.requireNonNull(context.attr(RestRequest.KEY)).relaysWrite();
+    }
     String id = route.writes() && !outer.idGiven() ? calls.newRequestId() : outer.requestId();
     long start = System.nanoTime();
     Context trace = traffic.began(headers);
     Call call = null;
     int status = 0;
     try (Scope _ = trace.makeCurrent()) {
-      call = calls.call(route.endpoint(), headers, id, outer.deadline(), client);
+      call = calls.call(route.endpoint(), headers, id, outer.deadline(), context.clientAddress());
       Answer answer =
           run(route, new Exchange(call, headers, match.parameters(), QueryParams.of()), body);
       call.permit().requireChecked();

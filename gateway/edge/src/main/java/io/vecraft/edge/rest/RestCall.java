@@ -51,7 +51,7 @@ final class RestCall {
   private String routeName = "none";
   private String principal = "";
   private long timeoutMs;
-  private boolean write;
+  private volatile boolean write;
   private boolean login;
   private long loginBytes;
   private volatile Gate.@Nullable Place place;
@@ -200,6 +200,16 @@ final class RestCall {
   /** From now on a failure of a write leaves its outcome unknown. */
   void handlerBegins() {
     handlerBegan = true;
+  }
+
+  /** Makes it a write, because its handler calls a route that is one. */
+  void relaysWrite() {
+    write = true;
+  }
+
+  /** Whether it changes something. */
+  boolean writes() {
+    return write;
   }
 
   /** The token of the session as it came; empty for a public route. */

@@ -50,10 +50,11 @@ public final class RestErrors implements ServerErrorHandler {
       return request.overdue().response();
     }
     String id = id(request);
-    return answer(told(cause, id), id).response();
+    // The handler runs on, also after its request was ended by a server that stops.
+    return answer(told(cause, request != null && request.writes(), id), id).response();
   }
 
-  private VecraftException told(Throwable cause, String id) {
+  private VecraftException told(Throwable cause, boolean mayHaveWritten, String id) {
     for (Throwable c = cause; c != null; c = c.getCause()) {
       if (c instanceof ContentTooLargeException) {
         return of(HttpStatus.REQUEST_ENTITY_TOO_LARGE);
@@ -61,7 +62,7 @@ public final class RestErrors implements ServerErrorHandler {
     }
     return cause instanceof HttpStatusException e
         ? of(e.httpStatus())
-        : Faults.of(cause, false, id);
+        : Faults.of(cause, mayHaveWritten, id);
   }
 
   /** The gRPC services for gRPC's requests; what else comes to their paths is told as REST is. */

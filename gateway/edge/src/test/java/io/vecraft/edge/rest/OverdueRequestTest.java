@@ -2,12 +2,18 @@ package io.vecraft.edge.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.logging.RequestLog;
 import com.linecorp.armeria.server.Server;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
+import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.RequestSpans;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.call.Traffic;
@@ -20,19 +26,25 @@ import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ClusterState;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** A handler that does not return costs its client an answer, and nobody else anything. */
 class OverdueRequestTest {
@@ -43,6 +55,7 @@ class OverdueRequestTest {
   private final Metrics metrics = new Metrics();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpClient client = HttpClient.newHttpClient();
+  private final CompletableFuture<RequestLog> firstEnded = new CompletableFuture<>();
   private Server server;
 
   @BeforeEach
@@ -59,23 +72,26 @@ class OverdueRequestTest {
     var rest =
         new RestService(
             List.of(
-                route(
-                    Endpoint.GET_CLUSTER,
-                    "/stalls",
-                    () -> {
-                      stalls.countDown();
-                      release.await();
-                    }),
-                route(Endpoint.GET_CLUSTER, "/answers", () -> {}),
-                route(Endpoint.HEALTH, "/healthz", () -> {})),
+                route(HttpMethod.GET, Endpoint.GET_CLUSTER, "/stalls", this::stall),
+                route(HttpMethod.POST, Endpoint.CREATE_SNAPSHOT, "/stalls", this::stall),
+                route(HttpMethod.GET, Endpoint.GET_CLUSTER, "/answers", () -> {}),
+                route(HttpMethod.GET, Endpoint.HEALTH, "/healthz", () -> {})),
             calls,
             new Traffic(metrics, inFlight, new RequestSpans(Tracing.none())),
             limits,
             blocking);
+    Relay.Handler relayed =
+        (relay, body) -> {
+          relay.call("stall", HttpMethod.POST, "/stalls", relay.headers(), body);
+          return new Relay.Reply(200, "{}");
+        };
     server =
         Server.builder()
             .http(0)
+            .gracefulShutdownTimeoutMillis(50, 200)
+            .accessLogWriter(firstEnded::complete, false)
             .errorHandler(new RestErrors(calls, rest))
+            .service("/relayed", Relay.service(rest, "test", "/relayed", List.of(), relayed))
             .serviceUnder("/", rest)
             .build();
     server.start().join();
@@ -94,7 +110,12 @@ class OverdueRequestTest {
     void run() throws InterruptedException;
   }
 
-  private static Route route(Endpoint endpoint, String path, Work work) {
+  private void stall() throws InterruptedException {
+    stalls.countDown();
+    release.await();
+  }
+
+  private static Route route(HttpMethod method, Endpoint endpoint, String path, Work work) {
     Route.Handler.Blocking handler =
         (exchange, body) -> {
           if (!endpoint.isPublic()) {
@@ -107,7 +128,7 @@ class OverdueRequestTest {
           }
           return Answer.json(200, new JsonOut().object().endObject());
         };
-    return Route.of(HttpMethod.GET, path, endpoint, handler);
+    return Route.of(method, path, endpoint, handler);
   }
 
   private HttpRequest get(String path) {
@@ -141,5 +162,39 @@ class OverdueRequestTest {
         .asString()
         .contains("504")
         .endsWith(" 1.0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"h1c, /stalls", "h2c, /stalls", "h2c, /relayed"})
+  void aWriteThatOutlastsTheDrainMayHaveBeenApplied(String protocol, String path) throws Exception {
+    var answer =
+        WebClient.of(protocol + "://127.0.0.1:" + server.activeLocalPort())
+            .post(path, "")
+            .aggregate();
+    stalls.await();
+    server.stop().join();
+    // The answer races with the end of its connection, and both leave the outcome open.
+    assertThat(answer.handle((sent, lost) -> sent == null ? lost + "" : sent.contentUtf8()).join())
+        .containsAnyOf("outcome_unknown", "ClosedSessionException", "ClosedStreamException");
+  }
+
+  @Test
+  void aClientThatDisconnectsCausesNoErrorInTheLog() throws Exception {
+    var log = (Logger) LoggerFactory.getLogger(Faults.class);
+    var logged = new ListAppender<ILoggingEvent>();
+    logged.start();
+    log.addAppender(logged);
+    try {
+      try (var socket = new Socket("127.0.0.1", server.activeLocalPort())) {
+        String request = "POST /stalls HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        stalls.await();
+      }
+      firstEnded.join();
+      server.stop().join();
+      assertThat(logged.list).isEmpty();
+    } finally {
+      log.detachAppender(logged);
+    }
   }
 }
