@@ -164,19 +164,27 @@ final class PartitionArchiver {
 
   /** Compares the last record of an object with the journal's own, if that still has it. */
   private void requireSame(LogName name, LogObject object, long first, long last) {
-    boolean same =
-        name.last() < first
-            || (name.last() <= last
-                && endsWith(
-                    object, LiveRecords.read(journal, partition, name.last(), 1).getFirst()));
-    if (!same) {
-      throw new VecraftException(
-          ErrorCode.CONFLICT,
-          ("the archive %s has another record %d of partition %d than this journal: two journals"
-                  + " with one identity write to it, or this data directory was replaced by an"
-                  + " older copy. Nothing is archived; use an empty place for one of them")
-              .formatted(archive, name.last(), partition));
+    if (name.last() > last) {
+      throw conflict(
+          ("has record %d of partition %d, which this journal lacks. After a change of the"
+                  + " partition's leader that passes within seconds. If it lasts,")
+              .formatted(name.last(), partition));
     }
+    if (name.last() >= first
+        && !endsWith(object, LiveRecords.read(journal, partition, name.last(), 1).getFirst())) {
+      throw conflict(
+          "has another record %d of partition %d than this journal:"
+              .formatted(name.last(), partition));
+    }
+  }
+
+  private VecraftException conflict(String finding) {
+    return new VecraftException(
+        ErrorCode.CONFLICT,
+        ("the archive %s %s two journals with one identity write to it, or this data directory was"
+                + " replaced by an older copy. Nothing is archived; use an empty place for one of"
+                + " them")
+            .formatted(archive, finding));
   }
 
   private static boolean endsWith(LogObject object, Record own) {

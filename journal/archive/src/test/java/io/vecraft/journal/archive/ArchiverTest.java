@@ -272,7 +272,9 @@ class ArchiverTest {
     assertThatThrownBy(() -> archiver.run())
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFLICT))
-        .hasMessageContaining("older copy");
+        .hasMessageContaining("older copy")
+        // A former leader lacks records too, so that alone must not be called a fork.
+        .hasMessageContaining(partitionOfCopy == 3 ? "another record" : "partition's leader");
     assertThat(archiver.isForked()).isTrue();
     assertThat(store.objects.keySet()).containsExactlyInAnyOrderElementsOf(objects);
   }
