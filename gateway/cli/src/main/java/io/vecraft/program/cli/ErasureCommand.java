@@ -195,7 +195,13 @@ final class ErasureCommand implements Runnable {
           "the whole collection %s (id %s, %s)"
               .formatted(collection, text(erasure, "collection_id"), records);
       case "tenant" -> "the whole tenant %s in %s (%s)".formatted(tenant, collection, records);
-      default -> records + (tenant.isEmpty() ? "" : " of tenant " + tenant) + " in " + collection;
+      default -> {
+        String place = (tenant.isEmpty() ? "" : " of tenant " + tenant) + " in " + collection;
+        // The count leaves out deleted records, whose versions are erased all the same.
+        yield erasure.path("records").asLong() == 0
+            ? "the chosen records" + place + " (none is present)"
+            : records + place;
+      }
     };
   }
 

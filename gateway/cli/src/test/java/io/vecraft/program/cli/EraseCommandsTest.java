@@ -99,6 +99,8 @@ class EraseCommandsTest {
 
     assertThat(run(0, "erase docs c --dry-run"))
         .contains("1 record in docs", "There is no archive", "names of tenants");
+    assertThat(run(0, "erase docs a --dry-run"))
+        .contains("erases the chosen records in docs (none is present)");
     assertThat(run(1, "erase docs c")).contains("Nothing was erased");
     assertThat(run(1, "collection erase docs", "y\n"))
         .contains("whole collection docs", "Nothing was erased");
