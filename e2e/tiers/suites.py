@@ -74,6 +74,9 @@ WAITING = (
     "journal/client",
 )
 
+# Even their short forms take many minutes, for which the default tier has no time.
+LONG_CLASSES = ("ClusterEverythingTest", "ClusterLifeTest")
+
 # Begun late, one of these would run alone at the end. Two clusters at once would starve.
 LONGEST = ("kubernetes", "launcher", "ClusterEverythingTest", "compat", "ClusterFaultsTest")
 
@@ -117,7 +120,7 @@ def _interfaces() -> Iterator[Suite]:
     yield Suite("compat", Tier.DEFAULT)
     yield Suite("api", Tier.ALL)
     yield Suite("integrations", Tier.ALL, frozenset([Need.NPM]))
-    yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))
+    yield Suite("examples", Tier.ALL, frozenset([Need.CURL]))
     yield Suite("package", Tier.ALL)
     yield Suite("cluster", Tier.ALL, etcd)
     yield Suite("volumes", Tier.ALL, engine, last=True, alone=True)
@@ -126,7 +129,7 @@ def _interfaces() -> Iterator[Suite]:
 def _end_to_end(tier: Tier) -> Iterator[Suite]:
     """Each class is a suite, so that they run in parallel."""
     for path in sorted(HOME.glob("e2e/src/test/**/*Test.java")):
-        suite = Suite(path.stem, Tier.DEFAULT)
+        suite = Suite(path.stem, Tier.ALL if path.stem in LONG_CLASSES else Tier.DEFAULT)
         if path.parent.name == "cluster" or path.stem.startswith("Cluster"):
             suite = replace(suite, needs=frozenset([Need.ETCD]))
         if path.stem == "SimulationTest":

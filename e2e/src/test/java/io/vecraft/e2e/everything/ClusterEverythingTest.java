@@ -24,7 +24,7 @@ class ClusterEverythingTest {
     seeds().run(1, 4);
   }
 
-  /** The seeds with data nodes also have a restore, and none is in the default tier. */
+  /** The seeds with data nodes also have a restore. */
   private Seeds seeds() {
     return new Seeds(
         directory,
