@@ -46,6 +46,10 @@ class Database:
         """A text query, or a hybrid one if it has a vector."""
         raise NotImplementedError
 
+    def without_corrections(self, words: str, rows: list[int]) -> list[int]:
+        """The answer to a text query that has found these rows, had no typo been corrected."""
+        return rows
+
     def close(self) -> None:
         pass
 
@@ -60,6 +64,7 @@ class Vecraft(Database):
 
     def fill(self, base: Vectors, texts: list[str] | None = None) -> None:
         self.db = self.package.connect(self.folder)
+        self.corrected: set[str] = set()
         fields: dict[str, Any] = {"text_fields": {"text": {}}} if texts else {}
         self.notes = self.db.create_collection(NAME, dimension=base.shape[1], **fields)
         if texts:
@@ -86,7 +91,14 @@ class Vecraft(Database):
 
     def search_texts(self, words: str, vector: Vectors | None) -> Hits:
         found = self.notes.search(words, vector=vector, k=K)
+        if found.corrections:
+            self.corrected.add(words)
         return [(int(hit.id), hit.metadata["text"]) for hit in found]
+
+    def without_corrections(self, words: str, rows: list[int]) -> list[int]:
+        if words not in self.corrected:
+            return rows
+        return [int(hit.id) for hit in self.notes.search(words, k=K, typos=False)]
 
     def close(self) -> None:
         self.db.close()

@@ -43,8 +43,11 @@ class Searches:
                 raise ValueError(f"a hit for '{words}' does not have the text that was written")
             answers.append((query, [row for row, _ in hits]))
         p50, p99 = np.percentile(times[-self.counted :], [50, 99])
+        last = answers[-self.counted :]
+        if not hybrid:
+            last = [(q, database.without_corrections(self.words[q], rows)) for q, rows in last]
         check = self.check_hybrid if hybrid else self.check_text
-        return {f"{kind} P50 ms": p50, f"{kind} P99 ms": p99} | check(answers[-self.counted :])
+        return {f"{kind} P50 ms": p50, f"{kind} P99 ms": p99} | check(last)
 
     def check_text(self, answers: list[tuple[int, list[int]]]) -> Figures:
         for number, (query, rows) in enumerate(answers):
