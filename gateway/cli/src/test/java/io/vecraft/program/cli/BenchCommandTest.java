@@ -209,6 +209,7 @@ class BenchCommandTest {
                   "bench",
                   "matrix",
                   "--quick",
+                  "--seed=1",
                   "--seconds=1",
                   "--keep=" + kept,
                   "--json=" + json,
