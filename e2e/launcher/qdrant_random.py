@@ -33,6 +33,7 @@ INDEXES = {
     "place": "geo",
     "title": "text",
 }
+OF_ANOTHER_TYPE: dict[str, str | int] = {"n": "3", "tags": 3}
 FIRST_DAY = datetime(2024, 2, 25, tzinfo=UTC)
 TIME_FORMS = ("%Y-%m-%dT%H:%M:%SZ", "%Y-%m-%d %H:%M:%S", "%Y-%m-%d", "%Y-%m-%dT%H:%M:%S.250+02:00")
 
@@ -117,8 +118,8 @@ class Values(random.Random):
 
         fields = {
             "color": irregular(self.color),
-            "tags": self.several(lambda: self.choice((*COLORS, None, 3))),
-            "n": irregular(self.small) if self.random() < 0.9 else "3",
+            "tags": self.several(lambda: self.choice((*COLORS, None, OF_ANOTHER_TYPE["tags"]))),
+            "n": irregular(self.small) if self.random() < 0.9 else OF_ANOTHER_TYPE["n"],
             "price": self.choice((self.uniform(-2, 6), self.small(), float(self.small()))),
             "ok": irregular(lambda: self.random() < 0.5),
             "text": irregular(lambda: self.words(5)),

@@ -19,7 +19,7 @@ from qdrant_client import models as m
 
 from program import SEED
 from qdrant_face import PROTOCOLS, as_json, assert_content, assert_points, connect, refused
-from qdrant_random import INDEXES, Arguments, Layout, Requests
+from qdrant_random import INDEXES, OF_ANOTHER_TYPE, Arguments, Layout, Requests
 
 ALL = 1_000
 LAYOUTS = {
@@ -65,6 +65,19 @@ def call_of(operation: m.UpdateOperation) -> tuple[str, Arguments]:
     if kind == "delete_payload":
         return kind, {"keys": step.keys, **target}
     return kind, {"payload": step.payload, **target, **({"key": step.key} if step.key else {})}
+
+
+class IndexedRequests(Requests):
+    """An index hides values of another type from `except`, so their points are left out of it."""
+
+    def condition(self, vectors: list[str], depth: int) -> m.Condition:
+        made = super().condition(vectors, depth)
+        if isinstance(made, m.FieldCondition) and isinstance(made.match, m.MatchExcept):
+            field = made.key.removesuffix("[]")
+            if field in OF_ANOTHER_TYPE:
+                other = m.MatchValue(value=OF_ANOTHER_TYPE[field])
+                return m.Filter(must=made, must_not=m.FieldCondition(key=field, match=other))
+        return made
 
 
 class Run:
@@ -277,7 +290,8 @@ def compare(
     clients: dict[str, QdrantClient], layout: str, indexed: bool, points: int, rounds: int
 ) -> None:
     print(f"VECRAFT_SEED={SEED}")
-    make = Requests(SEED * 100 + 2 * list(LAYOUTS).index(layout) + indexed, points, LAYOUTS[layout])
+    seed = SEED * 100 + 2 * list(LAYOUTS).index(layout) + indexed
+    make = (IndexedRequests if indexed else Requests)(seed, points, LAYOUTS[layout])
     with contextlib.closing(Run(clients, make, indexed)) as run:
         for _ in range(rounds):
             run.round()
@@ -354,6 +368,16 @@ def test_differs_in_that_a_text_index_joins_the_words_of_an_array(both: Both) ->
     assert both(words) == ([], [])
     both(lambda client: client.create_payload_index("differences", "t", "text"))
     assert both(words) == ([], [2])
+
+
+@pytest.mark.filterwarnings("ignore:Payload indexes have no effect")
+def test_differs_in_that_an_index_hides_other_types_from_except(both: Both) -> None:
+    """The model has no indexes; Qdrant's engine answers as Vecraft does."""
+    others = matching(key="n", match=m.MatchExcept(**{"except": ["one"]}))
+    assert both(others) == ([1, 2], [1, 2])
+    both(lambda client: client.create_payload_index("differences", "n", "keyword"))
+    assert both(others) == ([1, 2], [])
+    both(lambda client: client.delete_payload_index("differences", "n"))
 
 
 def test_differs_in_that_dbsf_prefers_the_smaller_distance(both: Both) -> None:
