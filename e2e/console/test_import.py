@@ -83,19 +83,36 @@ def test_an_empty_database_shows_how_to_get_data_in(serve: Callable[..., Site], 
     assert len(site.call("GET", "/v1/collections/first/vectors/dune")["vector"]) == 384
 
 
+def without_passages(route: Route) -> None:
+    """Makes the collection that a cluster gets while it is upgraded."""
+    if route.request.method != "PUT":
+        route.fallback()
+        return
+    definition = route.request.post_data_json or {}
+    del definition["embedding"]["passages"]
+    route.fallback(post_data=json.dumps(definition))
+
+
 @pytest.mark.last_tier
+@pytest.mark.parametrize("passages", [True, False])
 def test_the_allowed_model_embeds_a_column_warns_and_follows_an_edit(
-    serve: Callable[..., Site], tab: Tab
+    serve: Callable[..., Site], tab: Tab, passages: bool
 ) -> None:
     site = serve("--model", MODEL)
     page = tab.open(site)
+    if not passages:
+        page.route("**/v1/collections/long", without_passages)
     essay = f"Essay,essay,2000,{'word ' * 1300}\n"
     drop(tab, "long.csv", BOOKS + f"one,{essay}two,{essay}")
     expect(page.get_by_role("combobox", name="Model", exact=True)).to_have_value(MODEL)
     finish(tab, "5 records")
-    expect(page.get_by_text("Line 5 and 1 later record: ")).to_contain_text("tokens")
-    tab.check()
-    tab.button("Dismiss").click()
+    cut = page.get_by_text("Line 5 and 1 later record: ")
+    if passages:
+        expect(cut).to_have_count(0)
+    else:
+        expect(cut).to_contain_text("tokens")
+        tab.check()
+        tab.button("Dismiss").click()
 
     def vector(record: str) -> Any:
         return site.call("GET", f"/v1/collections/long/vectors/{record}")["vector"]
