@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,13 +151,15 @@ final class ControllerSupervisor {
         return;
       }
       var unused = ControllerFiles.write(files, now);
-      if (started.isCompletedExceptionally()) {
+      // The start may end at any moment, so the figures and the state follow from one reading.
+      Future.State start = started.state();
+      if (start == Future.State.FAILED) {
         report(ControllerState.failed(started.exceptionNow()));
         Thread.sleep(RETRY);
         return;
       }
-      running = started.isDone() ? Optional.of(started.resultNow()) : Optional.empty();
-      report(started.isDone() ? of(started.resultNow()) : ControllerState.STARTING);
+      running = start == Future.State.RUNNING ? Optional.empty() : Optional.of(started.join());
+      report(running.map(ControllerSupervisor::of).orElse(ControllerState.STARTING));
       Thread.sleep(LOOK);
     }
   }
