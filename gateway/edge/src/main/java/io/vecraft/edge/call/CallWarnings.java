@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.coordinator.Warning;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,19 +30,19 @@ public final class CallWarnings {
    */
   record Subject(String id, String field) {}
 
-  /** The records with one reason; the warning is at {@code position} in the list. */
+  /** The records with one reason. */
   private static final class Concerned {
-    private final Subject first;
-    private final int position;
-    private final Set<Subject> known = new HashSet<>();
+    private final String code;
+    private final SequencedSet<Subject> known = new LinkedHashSet<>();
     private long count;
+    private @Nullable Warning listed;
 
-    Concerned(Subject first, int position) {
-      this.first = first;
-      this.position = position;
+    Concerned(String code) {
+      this.code = code;
     }
 
-    Warning warning(String code, String reason) {
+    Warning warning(String reason) {
+      Subject first = known.getFirst();
       String name =
           first.id().isEmpty() ? first.field() : "id " + TextNode.valueOf(first.id()).toString();
       String records = count == 1 ? "1 record (" : count + " records (first: ";
@@ -66,17 +66,32 @@ public final class CallWarnings {
     if (byReason == null) {
       byReason = new HashMap<>();
     }
-    Concerned concerned =
-        byReason.computeIfAbsent(reason, _ -> new Concerned(record, added.size()));
+    Concerned concerned = byReason.computeIfAbsent(reason, _ -> new Concerned(code));
     // A patch is prepared again if its record has changed.
     if (concerned.known.size() < KNOWN_MAX && !concerned.known.add(record)) {
       return;
     }
-    var all = new ArrayList<>(added);
-    if (concerned.count++ > 0) {
-      all.remove(concerned.position);
+    concerned.count++;
+    relist(concerned, reason);
+  }
+
+  /** Takes a record out of the warning with that reason, unless some records are only counted. */
+  synchronized void withdraw(Subject record, String reason) {
+    Concerned concerned = byReason == null ? null : byReason.get(reason);
+    if (concerned != null && concerned.count <= KNOWN_MAX && concerned.known.remove(record)) {
+      concerned.count--;
+      relist(concerned, reason);
     }
-    all.add(concerned.position, concerned.warning(code, reason));
+  }
+
+  private void relist(Concerned concerned, String reason) {
+    var all = new ArrayList<>(added);
+    int position = all.indexOf(concerned.listed);
+    all.remove(concerned.listed);
+    if (concerned.count > 0) {
+      concerned.listed = concerned.warning(reason);
+      all.add(position < 0 ? all.size() : position, concerned.listed);
+    }
     added = List.copyOf(all);
   }
 

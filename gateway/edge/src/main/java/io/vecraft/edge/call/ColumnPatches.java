@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * holds only for a version whose value needs no change. So no passage outlives its text.
  */
 final class ColumnPatches {
-  private static final String REMOVED =
-      "the text is removed, and its passages with it, so no search by vector finds the record";
+  static final String REMOVED =
+      "the patch leaves no text and no passages, so no search by vector finds the record";
 
   private final Call call;
   private final Embedding embedding;
@@ -70,12 +70,20 @@ final class ColumnPatches {
    */
   void plan(int position, RecordView record, Optional<byte[]> merged, Subject subject) {
     WriteItem.Patch patch = patches.get(position);
+    NamedVector before = embedder.valueOf(record);
+    Optional<float[]> vector = TextPatches.vectorOf(patch);
+    Optional<String> old = StoredTexts.textIn(record.metadata());
+    Optional<String> text = merged.flatMap(StoredTexts::textIn);
+    boolean ofText = Embedding.isOfText(before);
+    boolean hasVector = record.vector().length > 0;
+    // A retry finds its own result under another version, and repeats its warning.
+    if (merged.isPresent() && text.equals(old) && vector.isEmpty() && !ofText) {
+      warn(subject, text.isPresent(), hasVector);
+    }
     if (patch.condition() instanceof Condition.IfVersion(long wanted)
         && wanted != record.version()) {
       return;
     }
-    NamedVector before = embedder.valueOf(record);
-    Optional<float[]> vector = TextPatches.vectorOf(patch);
     if (merged.isEmpty()) {
       // It is refused, unless the record shrinks meanwhile. A pinned one would be tried forever.
       items.set(
@@ -90,28 +98,29 @@ final class ColumnPatches {
       return;
     }
     pin(position, record.version(), NamedVectors.named(patch.vectors()));
-    Optional<String> old = StoredTexts.textIn(record.metadata());
-    Optional<String> text = StoredTexts.textIn(merged.get());
-    boolean hasVector = record.vector().length > 0;
     if (text.equals(old)) {
       return;
     }
-    if (text.isPresent() && (Embedding.isOfText(before) || (!hasVector && old.isEmpty()))) {
+    if (text.isPresent() && (ofText || (!hasVector && old.isEmpty()))) {
       embedder.add(position, text.get(), before, subject);
-    } else if (Embedding.isOfText(before) && embedding.column().getPassages()) {
+    } else if (ofText && embedding.column().getPassages()) {
       set(position, embedding.own(ByteString.EMPTY));
-      call.warnings().add(Upserts.NO_VECTOR, subject, REMOVED);
-    } else if (hasVector) {
-      if (Embedding.isOfText(before)) {
+      warn(subject, /* hasText= */ false, /* hasVector= */ false);
+    } else {
+      if (ofText) {
         set(position, embedding.own(Embedding.firstVector(before)));
       }
-      call.warnings()
-          .add(
-              StoredTexts.VECTOR_MISMATCH,
-              subject,
-              text.isPresent() ? TextPatches.KEPT : TextPatches.ORPHANED);
-    } else if (text.isPresent()) {
-      call.warnings().add(Upserts.NO_VECTOR, subject, TextPatches.WITHOUT);
+      warn(subject, text.isPresent(), hasVector);
+    }
+  }
+
+  /** Warns of a record that the patch leaves without the embedding of a text. */
+  private void warn(Subject subject, boolean hasText, boolean hasVector) {
+    if (hasVector) {
+      String reason = hasText ? TextPatches.KEPT : TextPatches.ORPHANED;
+      call.warnings().add(StoredTexts.VECTOR_MISMATCH, subject, reason);
+    } else if (hasText || embedding.column().getPassages()) {
+      call.warnings().add(Upserts.NO_VECTOR, subject, hasText ? TextPatches.WITHOUT : REMOVED);
     }
   }
 

@@ -35,7 +35,7 @@ final class TextPatches {
   static final String WITHOUT =
       "the record still has no vector. To embed its text, upsert the record";
   static final String ORPHANED =
-      "the text is removed and the vector stays; \"vector\": null in a patch removes it too";
+      "the patch leaves no text, and the vector stays; \"vector\": null in a patch removes it too";
 
   /** No record has this version. */
   static final long NEVER = 1;
@@ -65,6 +65,13 @@ final class TextPatches {
    */
   List<WriteItem> prepare(
       Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
+    // An earlier attempt may have warned of a version that has been replaced since.
+    for (int i = 0; i < patches.size() && !call.warnings().all().isEmpty(); i++) {
+      var subject = new Subject(patches.get(i).id(), field.of(i) + ".text");
+      for (String reason : List.of(KEPT, WITHOUT, ORPHANED, ColumnPatches.REMOVED)) {
+        call.warnings().withdraw(subject, reason);
+      }
+    }
     List<WriteItem> served = forServing(call, collection, patches, field);
     if (patches.stream().noneMatch(StandbyWrites::concerns)) {
       return served;
@@ -116,8 +123,8 @@ final class TextPatches {
       var subject = new Subject(patch.id(), field.of(i) + ".text");
       record
           .map(found -> new Change(i, patch, found, merged.orElseThrow(), subject))
-          // A retry finds its own text under another version, and repeats its warning.
-          .filter(change -> change.isSameText() ? change.before().isPresent() : holds)
+          // A retry finds its own result under another version, and repeats its warning.
+          .filter(change -> change.isSameText() ? vectorOf(patch).isEmpty() : holds)
           .ifPresent(changes::add);
     }
     embed(call, collection, followed(call, collection, changes), items);

@@ -291,7 +291,7 @@ class TextRecordsTest {
       write("\"id\":\"orphan\",\"text\":\"%s\",\"metadata\":{\"kind\":\"orphan\"}".formatted(OLD));
       JsonNode removed = post(C + "/vectors/patch", "{%s,%s}".formatted(which, change));
       assertThat(removed.at("/warnings/0/message").asText())
-          .startsWith("1 record (id \"orphan\"): the text is removed");
+          .startsWith("1 record (id \"orphan\"): the patch leaves no text");
       String patch = "{\"id\":\"orphan\",\"metadata\":{\"text\":\"%s\"}}".formatted(NEW);
       assertThat(post(C + "/vectors/patch", patch).at("/warnings/0/message").asText())
           .contains("the vector stays, because");
