@@ -67,9 +67,10 @@ final class TextPatches {
       Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
     // An earlier attempt may have warned of a version that has been replaced since.
     for (int i = 0; i < patches.size() && !call.warnings().all().isEmpty(); i++) {
-      var subject = new Subject(patches.get(i).id(), field.of(i) + ".text");
-      for (String reason : List.of(KEPT, WITHOUT, ORPHANED, ColumnPatches.REMOVED)) {
-        call.warnings().withdraw(subject, reason);
+      if (patches.get(i).touchesText()) {
+        var subject = new Subject(patches.get(i).id(), field.of(i) + ".text");
+        List.of(KEPT, WITHOUT, ORPHANED, ColumnPatches.REMOVED)
+            .forEach(reason -> call.warnings().withdraw(subject, reason));
       }
     }
     List<WriteItem> served = forServing(call, collection, patches, field);

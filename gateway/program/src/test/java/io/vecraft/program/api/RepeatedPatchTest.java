@@ -101,6 +101,18 @@ class RepeatedPatchTest {
     assertThat(read.at("/vector/0").asInt()).isEqualTo("newer".length());
   }
 
+  @Test
+  void aLaterPatchOfAnotherFieldKeepsTheWarning() {
+    String batch =
+        """
+        {'operations':[{'upsert':[{'id':'a','text':'old'}]},
+                       {'patch':[{'id':'a','remove':['text']}]},
+                       {'patch':[{'id':'a','metadata':{'other':1}}]}]}\
+        """;
+    assertThat(send("POST", "split/vectors/batch", batch).findValuesAsText("code"))
+        .containsExactly("no_vector");
+  }
+
   private static String repeatedWarning(
       String collection, String record, String change, boolean conditional) {
     UUID id = UUID.randomUUID();
