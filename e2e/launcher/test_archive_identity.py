@@ -65,7 +65,6 @@ def databases(program: Program) -> dict[str, Any]:
     return {database["cluster"]: database for database in listed["databases"]}
 
 
-@pytest.mark.last_tier
 def test_a_copy_is_refused_until_it_has_its_own_identity(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     write(server, "shared")
@@ -111,7 +110,6 @@ def test_a_copy_is_refused_until_it_has_its_own_identity(program: Program, tmp_p
         assert words in checked
 
 
-@pytest.mark.last_tier
 def test_a_fork_is_reported_with_the_last_common_version(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     shared = write(server, "shared")
@@ -146,7 +144,6 @@ def test_a_fork_is_reported_with_the_last_common_version(program: Program, tmp_p
     program.run("snapshot", "verify", "--from", "A")
 
 
-@pytest.mark.last_tier
 def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> None:
     place = tmp_path / "A"
     server = serve(program, "d")
@@ -190,7 +187,6 @@ def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> No
     assert all("PastJournal" in line for line in verified.stderr.splitlines() if "INFO" in line)
 
 
-@pytest.mark.last_tier
 def test_a_killed_restore_is_no_empty_database(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     write(server, "first")
@@ -271,3 +267,23 @@ def test_a_cluster_survives_a_killed_restore_and_misses_its_archive(
         assert "docs: 1 record\n" in checked
     finally:
         program.run("cluster", "down", *place, code=None)
+
+
+@pytest.mark.parametrize("interval_s", [10, 300])
+@pytest.mark.last_tier
+def test_a_cluster_that_goes_down_archives_its_last_write_or_warns(
+    program: Program, tmp_path: Path, interval_s: int
+) -> None:
+    place = ("--directory", str(tmp_path / "cluster"))
+    shape = [f"--{role}=1" for role in ("storage", "query", "gateways", "replicas")]
+    env = {"VECRAFT_ARCHIVE": str(tmp_path / "A"), "VECRAFT_ARCHIVE_INTERVAL_S": str(interval_s)}
+    try:
+        up = program.run("cluster", "up", *place, *shape, "--journal=3", "--port=0", env=env)
+        with vecraft.connect(up.stdout.split()[-1]) as db:
+            docs = db.create_collection("docs", dimension=2)
+            docs.upload([{"id": "last", "vector": [1, 2]}])
+    finally:
+        down = program.run("cluster", "down", *place, code=None)
+    if interval_s == 10 or "warning: the archive is behind" not in down.stdout:
+        checked = program.run("snapshot", "verify", "--from", "A", "--restore").stdout
+        assert "docs: 1 record\n" in checked

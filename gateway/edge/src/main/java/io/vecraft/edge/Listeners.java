@@ -2,11 +2,9 @@ package io.vecraft.edge;
 
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.TlsProvider;
-import com.linecorp.armeria.common.util.EventLoopGroups;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.netty.channel.EventLoopGroup;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.rest.DirectPath;
@@ -18,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** The ports of a gateway: its own, and those of its faces. All share the threads of the first. */
@@ -69,7 +66,8 @@ final class Listeners implements AutoCloseable {
     ServerBuilder builder = Server.builder();
     listen(builder, port);
     if (servers.isEmpty()) {
-      addThreads(builder);
+      // With more threads than cores, a connection waits until the others have used up their time.
+      ServerThreads.addTo(builder, Runtime.getRuntime().availableProcessors());
     } else {
       builder.workerGroup(servers.getFirst().config().workerGroup(), false);
     }
@@ -78,27 +76,6 @@ final class Listeners implements AutoCloseable {
     start(server, port, api.flag());
     servers.add(server);
     ports.add(Objects.requireNonNull(server.activePort()).localAddress().getPort());
-  }
-
-  /** Netty's threads would each wait 2 s for more work, after all connections are closed. */
-  private static void addThreads(ServerBuilder builder) {
-    // With more threads than cores, a connection waits until the others have used up their time.
-    int cores = Runtime.getRuntime().availableProcessors();
-    EventLoopGroup workers =
-        EventLoopGroups.builder().numThreads(cores).gracefulShutdownMillis(0, DRAIN_MS).build();
-    builder
-        .workerGroup(workers, true)
-        .bossGroupFactory(name -> {
-          EventLoopGroup acceptor = EventLoopGroups.newEventLoopGroup(1, name);
-          // Armeria stops it with Netty's default, in a later listener. The first call counts.
-          var unused =
-              workers
-                  .terminationFuture()
-                  .addListener(_ -> {
-                    var unusedEnd = acceptor.shutdownGracefully(0, DRAIN_MS, TimeUnit.MILLISECONDS);
-                  });
-          return acceptor;
-        });
   }
 
   private void listen(ServerBuilder builder, int port) {

@@ -350,19 +350,42 @@ public final class LocalCluster {
     }
   }
 
-  /** Ends all of them, the last to start first; those that do not end in time are killed. */
-  public void down() throws IOException {
-    for (LocalProcess process : saved.processes().reversed()) {
+  /**
+   * Ends each process before those that it calls; one that does not end in time is killed.
+   *
+   * @return false if the archive has not reached the last writes in time
+   */
+  public boolean down() throws IOException {
+    endTogether(withRoles("gateway", "control"));
+    var lastWrites = new LastWrites();
+    endTogether(withRoles("query", "storage"));
+    boolean archived = lastWrites.awaitArchived(withRoles("journal"));
+    // A journal node hands its partitions to the others when it stops.
+    for (LocalProcess journal : withRoles("journal").reversed()) {
+      endTogether(List.of(journal));
+    }
+    endTogether(saved.processes());
+    if (saved.shape().namespaces()) {
+      network().delete(names());
+    }
+    return archived;
+  }
+
+  private List<LocalProcess> withRoles(String... roles) {
+    return saved.processes().stream().filter(p -> List.of(roles).contains(p.role())).toList();
+  }
+
+  private void endTogether(List<LocalProcess> processes) throws IOException {
+    var ending = new ArrayList<ProcessHandle>();
+    for (LocalProcess process : processes) {
       Optional<ProcessHandle> handle = process.handle();
       if (handle.isPresent()) {
         continueIfRunning(process.name(), handle.get());
         handle.get().destroy();
-        waitOrKill(handle.get());
+        ending.add(handle.get());
       }
     }
-    if (saved.shape().namespaces()) {
-      network().delete(names());
-    }
+    ending.forEach(LocalCluster::waitOrKill);
   }
 
   private static void waitOrKill(ProcessHandle handle) {
@@ -461,7 +484,7 @@ public final class LocalCluster {
     }
   }
 
-  private static void pause() throws IOException {
+  static void pause() throws IOException {
     try {
       Thread.sleep(PROBE_EVERY_MS);
     } catch (InterruptedException e) {

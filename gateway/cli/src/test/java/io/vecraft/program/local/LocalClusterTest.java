@@ -2,9 +2,12 @@ package io.vecraft.program.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +82,39 @@ class LocalClusterTest {
     assertThat(options(cluster, "journal-1", 2)).isEqualTo("-XX:TieredStopAtLevel=1 -Dmine");
     assertThat(options(cluster, "storage-1", 2)).isEqualTo("-Dmine");
     assertThat(options(cluster, "journal-1", 8)).isEqualTo("-Dmine");
+  }
+
+  @Test
+  void processesOfOneRoleStopTogetherAndBeforeThoseThatTheyCall() throws IOException {
+    // A storage node ends only when the other one has got its signal too.
+    String script =
+        """
+        cd "$0"
+        end() {
+          echo $1 >>signalled
+          while [ $1 = storage ] && [ $(grep -c storage signalled) != 2 ]; do sleep 0.05; done
+          echo $1 >>ended
+          exit
+        }
+        trap 'end $1' TERM
+        echo ready
+        while :; do sleep 0.05; done
+        """;
+    var shape =
+        new ClusterShape(1, 2, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
+    List<String> program = List.of("sh", "-c", script, directory.toString());
+    var cluster = LocalCluster.create(directory, shape, program, Path.of("etcd"));
+    try {
+      for (String name : List.of("journal-1", "storage-1", "storage-2", "gateway-1")) {
+        cluster.start(name);
+        await().atMost(Duration.ofMinutes(1)).until(() -> cluster.logEnd(name).equals("ready"));
+      }
+    } finally {
+      cluster.down();
+    }
+
+    assertThat(Files.readAllLines(directory.resolve("ended")))
+        .containsExactly("gateway", "storage", "storage", "journal");
   }
 
   private static String options(LocalCluster cluster, String name, int cores) {

@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.server.Server;
 import io.vecraft.common.rpc.HostAndPort;
+import io.vecraft.edge.ServerThreads;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.metrics.Metrics;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 final class OpsServer implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int CONNECTIONS = 100;
+  private static final int THREADS = 2;
 
   private final Server server;
 
@@ -60,6 +62,7 @@ final class OpsServer implements AutoCloseable {
           (context, request) ->
               HttpResponse.of(HttpStatus.OK, MediaType.JSON_UTF_8, page.json().get()));
     }
+    ServerThreads.addTo(builder, THREADS);
     Server server = builder.build();
     server.start().join();
     return new OpsServer(server);

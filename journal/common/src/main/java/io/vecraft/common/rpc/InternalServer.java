@@ -37,13 +37,19 @@ public final class InternalServer implements AutoCloseable {
   private final MutableHandlerRegistry services;
   private final ExecutorService calls;
   private final RoleCheck roles;
+  private final OpenStreams streams;
 
   private InternalServer(
-      Server server, MutableHandlerRegistry services, ExecutorService calls, RoleCheck roles) {
+      Server server,
+      MutableHandlerRegistry services,
+      ExecutorService calls,
+      RoleCheck roles,
+      OpenStreams streams) {
     this.server = server;
     this.services = services;
     this.calls = calls;
     this.roles = roles;
+    this.streams = streams;
   }
 
   /** Opens the port, to other machines with TLS alone; every role may call the services. */
@@ -81,6 +87,7 @@ public final class InternalServer implements AutoCloseable {
     var registry = new MutableHandlerRegistry();
     var roles = new RoleCheck(callers);
     services.forEach(service -> registry.addService(roles.methods(service)));
+    var streams = new OpenStreams();
     var builder =
         NettyServerBuilder.forAddress(listen.toSocketAddress(), credentials)
             .executor(calls)
@@ -89,12 +96,13 @@ public final class InternalServer implements AutoCloseable {
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
             .maxInboundMessageSize(InternalChannels.MAX_MESSAGE_BYTES)
             .addTransportFilter(roles.ofConnections())
+            .intercept(streams)
             .intercept(roles)
             .fallbackHandlerRegistry(registry);
     tracing.server().forEach(builder::intercept);
     try {
       return new InternalServer(
-          Listening.open(() -> builder.build().start()), registry, calls, roles);
+          Listening.open(() -> builder.build().start()), registry, calls, roles, streams);
     } catch (IOException e) {
       calls.shutdownNow();
       throw new VecraftException(
@@ -112,13 +120,13 @@ public final class InternalServer implements AutoCloseable {
     return server.getPort();
   }
 
-  /** Takes no more calls, lets those in flight end for a while, closes the port. */
+  /** Takes no more calls, ends streams, gives other calls a while to finish, closes the port. */
   @Override
   public void close() {
     server.shutdown();
+    streams.endAll();
     try {
       if (!server.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
-        // Tails never end by themselves.
         server.shutdownNow();
         if (!server.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
           LOG.warn("internal calls are still running");

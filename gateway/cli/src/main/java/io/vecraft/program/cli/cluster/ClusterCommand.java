@@ -464,7 +464,9 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     void run(LocalCluster cluster, Output out) throws IOException {
-      cluster.down();
+      if (!cluster.down()) {
+        out.line("warning: the archive is behind, and may lack the last writes");
+      }
       if (delete) {
         try (Stream<Path> files = Files.walk(cluster.directory())) {
           for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

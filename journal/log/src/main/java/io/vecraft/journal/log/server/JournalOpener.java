@@ -85,7 +85,9 @@ record JournalOpener(JournalConfig config, StampClock clock, FileAccess files) {
 
   private static void close(
       Collection<Partition> opened, Collection<LogOpener> logs, DirectoryLock lock) {
-    opened.forEach(p -> p.log().close());
+    if (logs.stream().noneMatch(LogOpener::closesItsLogs)) {
+      opened.forEach(p -> p.log().close());
+    }
     logs.forEach(LogOpener::close);
     lock.close();
   }

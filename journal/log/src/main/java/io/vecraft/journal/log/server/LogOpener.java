@@ -48,7 +48,12 @@ interface LogOpener extends AutoCloseable {
   /** Hands over what others can take, before the logs are closed in order. */
   default void drain() {}
 
-  /** Ends what the logs have in common; they are closed already, or never were all opened. */
+  /** Whether {@link #close} also closes the logs. Otherwise the caller closes them first. */
+  default boolean closesItsLogs() {
+    return false;
+  }
+
+  /** Ends what the logs have in common. */
   @Override
   void close();
 }

@@ -333,6 +333,12 @@ final class RaftLogs implements LogOpener {
     return found;
   }
 
+  /** The node closes them in parallel, because each takes up to a second. */
+  @Override
+  public boolean closesItsLogs() {
+    return true;
+  }
+
   @Override
   public void close() {
     closed = true;

@@ -1,0 +1,59 @@
+package io.vecraft.common.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Channel;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.vecraft.proto.journal.JournalServiceGrpc;
+import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.StatusRequest;
+import io.vecraft.proto.journal.StatusResponse;
+import io.vecraft.proto.journal.TailRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class InternalServerTest {
+  private final CompletableFuture<Void> statusAsked = new CompletableFuture<>();
+  private final CompletableFuture<Void> tailCancelled = new CompletableFuture<>();
+
+  /** Answers a status only after its tail has been cancelled. */
+  private final class Service extends JournalServiceGrpc.JournalServiceImplBase {
+    @Override
+    public void tail(TailRequest request, StreamObserver<PullResponse> observer) {
+      ((ServerCallStreamObserver<PullResponse>) observer)
+          .setOnCancelHandler(() -> tailCancelled.complete(null));
+      observer.onNext(PullResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+      statusAsked.complete(null);
+      tailCancelled.join();
+      observer.onNext(StatusResponse.getDefaultInstance());
+      observer.onCompleted();
+    }
+  }
+
+  @Test
+  void aStopEndsTailsFirstAndLetsOtherCallsFinish() throws Exception {
+    HostAndPort any = HostAndPort.of("127.0.0.1:0");
+    try (var server = InternalServer.start(any, Optional.empty(), List.of(new Service()));
+        var channels = new InternalChannels(Optional.empty())) {
+      Channel channel = channels.to(any.withPort(server.port()));
+      var tail = JournalServiceGrpc.newBlockingStub(channel).tail(TailRequest.getDefaultInstance());
+      tail.next();
+      var status =
+          JournalServiceGrpc.newFutureStub(channel).status(StatusRequest.getDefaultInstance());
+      statusAsked.join();
+
+      server.close();
+
+      assertThat(status.get()).isEqualTo(StatusResponse.getDefaultInstance());
+      assertThatThrownBy(tail::next).hasMessage("UNAVAILABLE: the process is stopping");
+    }
+  }
+}
