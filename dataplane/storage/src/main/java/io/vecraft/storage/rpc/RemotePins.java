@@ -2,6 +2,7 @@ package io.vecraft.storage.rpc;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.proto.storage.PinRequest;
 import io.vecraft.proto.storage.PinResponse;
@@ -52,9 +53,11 @@ final class RemotePins {
   /** Ends a pin; the node hears of it some time, at the latest when the lease runs out. */
   void end(long id) {
     pins.remove(id);
-    stub()
-        .unpin(
-            UnpinRequest.newBuilder().addPinIds(id).build(), new Told<UnpinResponse>(answer -> {}));
+    UnpinRequest request = UnpinRequest.newBuilder().addPinIds(id).build();
+    // The context of the call that ends a read is cancelled with its answer, and would cancel this.
+    Context.current()
+        .fork()
+        .run(() -> stub().unpin(request, new Told<UnpinResponse>(answer -> {})));
   }
 
   int size() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -343,14 +344,29 @@ class RemoteStorageNodeTest {
   }
 
   @Test
-  void pinsLastWhileTheirOwnerLives() throws Exception {
+  void aPinEndsAlsoAfterTheCallThatNeededIt() throws Exception {
+    restartWithLease(Duration.ofHours(1));
+    eventually(remote::serving);
+    CollectionState c = journal.create("docs", 1, 1, Map.of());
+    long now = journal.barrier();
+    ShardReader.Pin pin = reader(c, 0, now).pin(now);
+    assertThat(service.pins()).isOne();
+
+    Context.CancellableContext answered = Context.current().withCancellation();
+    answered.close();
+    answered.run(pin::close);
+
+    eventually(() -> service.pins() == 0);
+  }
+
+  private StorageRpcSettings restartWithLease(Duration lease) throws Exception {
     others.add(remote);
     remote.close();
-    var shortLease =
+    var settings =
         new StorageRpcSettings(
             SERVICE.watchInterval(),
             SERVICE.heartbeat(),
-            Duration.ofMillis(500),
+            lease,
             SERVICE.longest(),
             SERVICE.callsMax(),
             SERVICE.watchersMax(),
@@ -358,9 +374,16 @@ class RemoteStorageNodeTest {
     int port = server.address().port();
     service.close();
     server.close();
-    service = new GrpcStorageService(node, shortLease);
+    service = new GrpcStorageService(node, settings);
     server = new FreezableServer(port, service);
     remote = remote("node-1");
+    return settings;
+  }
+
+  @Test
+  void pinsLastWhileTheirOwnerLives() throws Exception {
+    StorageRpcSettings shortLease = restartWithLease(Duration.ofMillis(500));
+    int port = server.address().port();
     RemoteStorageNode other = remote("node-1");
     others.add(other);
     eventually(() -> remote.serving() && other.serving());
