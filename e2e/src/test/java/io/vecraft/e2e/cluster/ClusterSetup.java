@@ -143,7 +143,7 @@ public final class ClusterSetup {
       command.add("env");
       command.addAll(environment);
     }
-    command.addAll(program.isEmpty() ? Program.command(heap) : program);
+    command.addAll(program.isEmpty() ? Program.role(heap) : program);
     return LocalCluster.create(directory, shape, command, Program.etcd());
   }
 

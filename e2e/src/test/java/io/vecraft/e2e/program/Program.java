@@ -25,14 +25,26 @@ public final class Program {
     return dist == null ? command(heap, Vecraft.class) : command(heap, Path.of(dist));
   }
 
+  /** The same for a role of a cluster, which has another cache of classes. */
+  public static List<String> role(String heap) {
+    String dist = System.getProperty("vecraft.dist");
+    return dist != null && Files.exists(Path.of(dist, "cluster.aot"))
+        ? command(heap, Path.of(dist), "cluster.aot")
+        : command(heap);
+  }
+
   /**
    * The same with the program that was built into a directory. It starts faster, with its cache of
    * classes.
    */
   public static List<String> command(String heap, Path dist) {
+    return command(heap, dist, "server.aot");
+  }
+
+  private static List<String> command(String heap, Path dist, String cache) {
     var program = new ArrayList<String>();
-    if (Files.exists(dist.resolve("server.aot"))) {
-      program.addAll(List.of(LATE_VECTOR_API, "-XX:AOTCache=" + dist.resolve("server.aot")));
+    if (Files.exists(dist.resolve(cache))) {
+      program.addAll(List.of(LATE_VECTOR_API, "-XX:AOTCache=" + dist.resolve(cache)));
     } else {
       // As an earlier release is started.
       program.addAll(List.of(VECTOR_API, "-XX:SharedArchiveFile=" + dist.resolve("server.jsa")));

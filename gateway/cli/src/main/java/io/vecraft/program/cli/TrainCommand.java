@@ -47,6 +47,7 @@ final class TrainCommand implements Callable<Integer> {
   /** The launcher has flags and a cache for each. */
   enum Kind {
     SERVER,
+    CLUSTER,
     CLIENT
   }
 
@@ -55,10 +56,14 @@ final class TrainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (kind == Kind.CLIENT) {
-      useAsClient();
-    } else {
-      useAsServer();
+    switch (kind) {
+      case CLIENT -> useAsClient();
+      case SERVER -> useAsServer();
+      case CLUSTER -> {
+        // The image has one cache for the roles and for a single node.
+        useAsServer();
+        useAsCluster();
+      }
     }
     return ExitCodes.OK;
   }
@@ -115,17 +120,34 @@ final class TrainCommand implements Callable<Integer> {
     }
   }
 
+  private static void useAsCluster() throws IOException, InterruptedException {
+    Path directory = Files.createTempDirectory("vecraft-train");
+    try {
+      TrainingCluster.run(
+          directory,
+          Path.of(System.getenv().getOrDefault("VECRAFT_ETCD", "etcd")),
+          endpoint -> {
+            try (RestClient api = api(endpoint)) {
+              use(api);
+            }
+          });
+    } finally {
+      ScratchDirectory.delete(directory);
+    }
+  }
+
   /** The user's variables may name an archive, which must not get the records of a training. */
   private static void run(String... arguments) {
     Vecraft.run(Map.of(), arguments);
   }
 
   private static RestClient api(Standalone server) {
+    return api(URI.create("http://127.0.0.1:" + server.port()));
+  }
+
+  private static RestClient api(URI endpoint) {
     return new RestClient(
-        URI.create("http://127.0.0.1:" + server.port()),
-        Optional.empty(),
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(10));
+        endpoint, Optional.empty(), Duration.ofSeconds(30), Duration.ofSeconds(10));
   }
 
   private static ObjectNode search(int dimension) {

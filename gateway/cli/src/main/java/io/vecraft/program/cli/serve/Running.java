@@ -11,17 +11,23 @@ public final class Running {
   private static final Logger LOG = LoggerFactory.getLogger(Running.class);
 
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private final AutoCloseable server;
 
-  private Running() {}
+  private Running(AutoCloseable server) {
+    this.server = server;
+  }
 
   /** Sees to it that the server is closed when the process is told to end. */
   public static Running closing(AutoCloseable server) {
-    var running = new Running();
-    Threads.atExit(() -> running.close(server));
+    var running = new Running(server);
+    Threads.atExit(running::close);
     return running;
   }
 
-  private void close(AutoCloseable server) {
+  private synchronized void close() {
+    if (stopped.getCount() == 0) {
+      return;
+    }
     try {
       server.close();
     } catch (Exception e) {
@@ -31,9 +37,14 @@ public final class Running {
     }
   }
 
-  /** Waits for the end; the exit code. */
+  /** Waits for the end, and returns the exit code. An interrupt closes the server too. */
   int await() throws InterruptedException {
-    stopped.await();
+    try {
+      stopped.await();
+    } catch (InterruptedException e) {
+      close();
+      throw e;
+    }
     return ExitCodes.OK;
   }
 }

@@ -1,0 +1,59 @@
+package io.vecraft.program.cli;
+
+import io.vecraft.common.Threads;
+import io.vecraft.program.local.ClusterShape;
+import io.vecraft.program.local.LocalCluster;
+import io.vecraft.program.local.LocalProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Runs every role of a cluster in this process, so that the JVM records the classes of all. */
+final class TrainingCluster {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final ClusterShape SHAPE =
+      new ClusterShape(1, 1, 1, 1, 1, 1, 300, 1, 0, "", 1_000, false, List.of(), List.of());
+
+  private static final Map<String, String> ENVIRONMENT =
+      Map.of("VECRAFT_DRAIN_MS", "0", "VECRAFT_WARM_UP_S", "0");
+
+  private TrainingCluster() {}
+
+  /** Starts the cluster in a new directory, gives its endpoint to the client, and stops it. */
+  static void run(Path directory, Path etcd, Consumer<URI> client)
+      throws IOException, InterruptedException {
+    LocalCluster cluster = LocalCluster.create(directory, SHAPE, List.of(), etcd);
+    var roles = new ArrayList<Thread>();
+    try {
+      for (LocalProcess process : cluster.processes()) {
+        if (process.role().equals("etcd")) {
+          cluster.start(process.name());
+          cluster.awaitReady(process.name(), TIMEOUT);
+        } else {
+          String[] arguments = process.command().toArray(String[]::new);
+          roles.add(Threads.startOnPlatform("role", () -> Vecraft.run(ENVIRONMENT, arguments)));
+        }
+      }
+      long deadline = System.nanoTime() + TIMEOUT.toNanos();
+      while (!cluster.processes().stream().map(LocalProcess::name).allMatch(cluster::isReady)) {
+        if (System.nanoTime() - deadline > 0 || !roles.stream().allMatch(Thread::isAlive)) {
+          throw new IOException("the cluster of the training has not become ready");
+        }
+        Thread.sleep(POLL);
+      }
+      client.accept(URI.create(cluster.endpoints().getFirst()));
+    } finally {
+      for (Thread role : roles.reversed()) {
+        role.interrupt();
+        role.join(TIMEOUT.toMillis());
+      }
+      cluster.down();
+    }
+  }
+}
