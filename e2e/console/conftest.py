@@ -26,9 +26,8 @@ def browser() -> Iterator[Browser]:
             yield started
 
 
-@pytest.fixture(scope="session")
-def serve(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., Site]]:
-    """Starts a further server with some options; it runs until the end of all tests."""
+def _servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., Site]]:
+    """Starts a further server with some options; it runs until the end of the fixture's scope."""
     with contextlib.ExitStack() as programs:
 
         def start(*options: str) -> Site:
@@ -41,19 +40,24 @@ def serve(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., Si
         yield start
 
 
+# An idle server with much data would take processor time from all later tests.
+serve = pytest.fixture(_servers)
+serve_for_all = pytest.fixture(_servers, scope="session")
+
+
 @pytest.fixture(scope="session")
-def open_site(serve: Callable[..., Site]) -> Site:
+def open_site(serve_for_all: Callable[..., Site]) -> Site:
     """A server without keys. Tests share it, and name their collections."""
-    return serve()
+    return serve_for_all()
 
 
 @pytest.fixture(scope="session")
-def keyed_site(serve: Callable[..., Site]) -> Site:
+def keyed_site(serve_for_all: Callable[..., Site]) -> Site:
     """A shared server that requires keys, with an archive."""
-    return serve("--require-keys", "--archive", "archive")
+    return serve_for_all("--require-keys", "--archive", "archive")
 
 
-@pytest.fixture(params=["open_site", "keyed_site"])
+@pytest.fixture(params=[pytest.param("open_site", marks=pytest.mark.last_tier), "keyed_site"])
 def site(request: pytest.FixtureRequest) -> Site:
     """Runs a test without keys and with them."""
     chosen: Site = request.getfixturevalue(request.param)

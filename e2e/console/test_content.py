@@ -13,8 +13,6 @@ from playwright.sync_api import Page, expect
 from shop import Collection, hits, items, shop
 from tab import Site, Tab
 
-pytestmark = pytest.mark.last_tier
-
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script></mark>"
 TEXTS = [MARKUP, "\u202eשלום עולם مرحبا", "👩‍👩‍👧‍👦" * 20, "W" * 400, "__proto__", "a.b\\c'\"$"]  # noqa: RUF001
 
@@ -159,6 +157,7 @@ def test_a_tenant_is_chosen_unless_the_key_has_one(
     expect(page.get_by_role("alert")).to_contain_text("You may not do this")
 
 
+@pytest.mark.last_tier
 def test_each_view_makes_few_small_requests_however_many_records_there_are(
     serve: Callable[..., Site], tab: Tab
 ) -> None:

@@ -12,8 +12,6 @@ from playwright.sync_api import Browser
 
 from tab import Site
 
-pytestmark = pytest.mark.last_tier
-
 Reader = Callable[..., Any]
 
 READ = """async ([name, bytes]) => {

@@ -63,12 +63,10 @@ def test_a_dropped_file_is_imported_and_searched(open_site: Site, tab: Tab) -> N
     import_and_search(open_site, tab, "books")
 
 
-@pytest.mark.last_tier
 def test_the_same_with_keys(keyed_site: Site, tab: Tab) -> None:
     import_and_search(keyed_site, tab, "books")
 
 
-@pytest.mark.last_tier
 def test_an_empty_database_shows_how_to_get_data_in(serve: Callable[..., Site], tab: Tab) -> None:
     site = serve()
     until(lambda: f"Console: {site.endpoint}/\n" in site.server.log(), "the address")
@@ -93,8 +91,8 @@ def without_passages(route: Route) -> None:
     route.fallback(post_data=json.dumps(definition))
 
 
-@pytest.mark.last_tier
 @pytest.mark.parametrize("passages", [True, False])
+@pytest.mark.last_tier
 def test_the_allowed_model_embeds_a_column_warns_and_follows_an_edit(
     serve: Callable[..., Site], tab: Tab, passages: bool
 ) -> None:
@@ -135,7 +133,6 @@ def test_the_allowed_model_embeds_a_column_warns_and_follows_an_edit(
         assert vector(record) == pytest.approx(vector("emma"), abs=0.001)
 
 
-@pytest.mark.last_tier
 def test_json_lines_keep_their_vectors_numbers_and_names(open_site: Site, tab: Tab) -> None:
     odd = {
         "a.b": "x y z",
@@ -156,7 +153,6 @@ def test_json_lines_keep_their_vectors_numbers_and_names(open_site: Site, tab: T
     assert [hit["id"] for hit in found["results"]] == ["8"]
 
 
-@pytest.mark.last_tier
 def test_nothing_is_written_until_every_value_is_clear(open_site: Site, tab: Tab) -> None:
     page = tab.open(open_site)
     drop(tab, "unclear.csv", "name;day;size\na;01/02/2024;1\nb;03/04/2024;2\nc;05/06/2024;large\n")
@@ -174,7 +170,6 @@ def test_nothing_is_written_until_every_value_is_clear(open_site: Site, tab: Tab
     assert stored(open_site, "unclear")["0"] == {"name": "a", "day": "2024-02-01"}
 
 
-@pytest.mark.last_tier
 def test_a_tenant_adds_a_file_to_its_collection(keyed_site: Site, tab: Tab) -> None:
     definition = {"tenancy": True, "schema": {"zip": "keyword"}}
     keyed_site.call("PUT", "/v1/collections/letters", definition)
@@ -186,7 +181,6 @@ def test_a_tenant_adds_a_file_to_its_collection(keyed_site: Site, tab: Tab) -> N
     assert records == {"more.csv-0": {"text": "hello there", "zip": "10115"}}
 
 
-@pytest.mark.last_tier
 def test_an_import_outlasts_a_lost_answer_and_continues(open_site: Site, tab: Tab) -> None:
     batches: list[str] = []
 
@@ -214,7 +208,6 @@ def test_an_import_outlasts_a_lost_answer_and_continues(open_site: Site, tab: Ta
     assert stored(open_site, "many") == {str(n): {"text": f"row {n}"} for n in range(2500)}
 
 
-@pytest.mark.last_tier
 def test_a_collection_is_created_and_dropped(site: Site, tab: Tab) -> None:
     page = tab.open(site)
     name = "0 שלום & #1 🙂"

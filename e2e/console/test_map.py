@@ -11,8 +11,6 @@ from playwright.sync_api import Locator, Page, expect
 from shop import Collection, address, items, shop
 from tab import Site, Tab
 
-pytestmark = pytest.mark.last_tier
-
 GROUP = 12
 
 

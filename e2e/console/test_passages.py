@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
 from playwright.sync_api import Route, expect
 
 from shop import Collection, hits
 from tab import Site, Tab
-
-pytestmark = pytest.mark.last_tier
 
 
 def test_a_passage_opens_at_its_place(open_site: Site, tab: Tab) -> None:

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
 from playwright.sync_api import expect
 
 from shop import address, hits, shop
 from tab import Site, Tab
-
-pytestmark = pytest.mark.last_tier
 
 QUERIES = """{"id": 1, "text": "wool", "relevant": ["beanie"]}
 

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import json
 
-import pytest
 from playwright.sync_api import expect
 
 from shop import Collection, items, shop
 from tab import Site, Tab
-
-pytestmark = pytest.mark.last_tier
 
 
 def test_who_changed_a_record_is_found_and_the_earlier_version_put_back(

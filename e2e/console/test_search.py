@@ -16,8 +16,6 @@ from program import HOME
 from shop import Collection, address, hits, hybrid, items, shop, titles
 from tab import Site, Tab
 
-pytestmark = pytest.mark.last_tier
-
 
 def test_a_search_is_narrowed_by_a_facet_and_back_undoes_it(site: Site, tab: Tab) -> None:
     products = shop(site)

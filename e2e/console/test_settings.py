@@ -6,13 +6,10 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-import pytest
 from playwright.sync_api import expect
 
 from shop import Collection, shop
 from tab import Site, Tab
-
-pytestmark = pytest.mark.last_tier
 
 
 def test_the_definition_is_shown_and_changed(keyed_site: Site, tab: Tab) -> None:

@@ -15,8 +15,6 @@ from playwright.sync_api import expect
 from program import until
 from tab import Site, Tab
 
-pytestmark = pytest.mark.last_tier
-
 PASSWORD = "a long sentence of my own"
 STORED = "JSON.stringify([sessionStorage, localStorage, document.cookie, location.href])"
 

@@ -14,8 +14,6 @@ from shop import Collection, hits, shop
 from tab import Site, Tab
 from test_import import drop, finish
 
-pytestmark = pytest.mark.last_tier
-
 MARKUP = "<img src=x onerror=alert(1)> \u202egnp 🙂"
 # The hour may have ended since the use.
 USED_LATELY = re.compile(r"within the last hour|\d\d:\d\d\s?–")  # noqa: RUF001
@@ -194,6 +192,7 @@ def test_the_list_of_collections_adds_up_their_shards(open_site: Site, tab: Tab)
     expect(cells).to_contain_text(["words of text · l1 vectors (2)", "20", "iB"])
 
 
+@pytest.mark.last_tier
 def test_a_thousand_collections_need_few_requests(serve: Callable[..., Site], tab: Tab) -> None:
     site = serve()
     # Whole descriptions of these would have 3 MB.

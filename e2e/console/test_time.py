@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import re
 
-import pytest
 from playwright.sync_api import expect
 
 from shop import Collection, address, hits, items, shop
 from tab import Site, Tab
-
-pytestmark = pytest.mark.last_tier
 
 
 def test_a_search_is_compared_with_its_past(site: Site, tab: Tab) -> None:

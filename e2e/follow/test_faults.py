@@ -18,7 +18,6 @@ from postgres import Postgres
 from program import SEED, TIMEOUT_S, until
 from shop import Shop, written
 
-pytestmark = pytest.mark.last_tier
 ACCOUNTS = 50
 TABLE = f"""
     CREATE TABLE t (id int8 PRIMARY KEY, n int);

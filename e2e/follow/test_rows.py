@@ -59,7 +59,6 @@ def test_a_table_is_copied_followed_verified_and_left(shop):
     assert shop.client.count(shop.name) == 1
 
 
-@pytest.mark.last_tier
 def test_names_stay_names_and_values_stay_exact(shop):
     table = '"my schema"."It\'s ""T""; ? %s"'
     shop.sql(f"""
@@ -86,7 +85,6 @@ def test_names_stay_names_and_values_stay_exact(shop):
     assert shop.records() == {}
 
 
-@pytest.mark.last_tier
 def test_partitions_with_other_column_orders_are_truncated_and_detached(shop):
     shop.sql("""
         CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY RANGE (id);
@@ -108,7 +106,6 @@ def test_partitions_with_other_column_orders_are_truncated_and_detached(shop):
         shop.assert_equal()
 
 
-@pytest.mark.last_tier
 def test_refused_rows_are_listed_until_they_are_corrected(shop):
     shop.sql("""
         CREATE TABLE t (id text PRIMARY KEY, v float8[], body text);
@@ -145,7 +142,6 @@ def test_large_rows_fit_into_a_small_heap(shop, monkeypatch):
     assert "too large to read" in shop.log()
 
 
-@pytest.mark.last_tier
 def test_rows_move_between_tenants_and_a_quota_stops_only_its_tenant(shop):
     shop.sql("""
         CREATE TABLE t (org text, id int, PRIMARY KEY (org, id));
@@ -216,7 +212,6 @@ def service():
         listening.shutdown()
 
 
-@pytest.mark.last_tier
 def test_only_changed_passages_are_embedded_also_while_the_model_changes(service, postgres, host):
     url, texts, revoked = service
     model = {"provider": "openai", "url": url, "model": "a", "dimension": 2}
@@ -258,7 +253,6 @@ def test_only_changed_passages_are_embedded_also_while_the_model_changes(service
         assert shop.records()["2"]["vector"] == [3, 2]
 
 
-@pytest.mark.last_tier
 def test_the_options_of_the_example_for_kubernetes(shop):
     example = yaml.safe_load_all((HOME / "charts/examples/follow-postgres.yaml").read_text())
     [deployment] = [resource for resource in example if resource["kind"] == "Deployment"]

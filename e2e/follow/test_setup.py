@@ -4,13 +4,9 @@ import shutil
 import subprocess
 from contextlib import closing
 
-import pytest
-
 from postgres import USER, Postgres
 from program import until
 from shop import Shop
-
-pytestmark = pytest.mark.last_tier
 
 
 def refusal(shop, *options, table="t"):

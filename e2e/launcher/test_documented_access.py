@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from machine import needs
 from pages import Reader
 from program import Program
 from test_documented_concepts import follow
 
 
-@pytest.mark.last_tier
 def test_the_tasks_of_access(program: Program) -> None:
     needs("curl 7.82 or newer", "curl", "--json", "{}", "--version")
     server = program.serve("--data", "data", "--require-keys")

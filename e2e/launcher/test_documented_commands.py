@@ -21,7 +21,6 @@ from pathlib import Path
 from typing import Any
 
 import httpx
-import pytest
 
 from pages import Command, Reader, sections, text_of
 from program import HOME, Program, Server, until
@@ -394,7 +393,6 @@ def follow(page: str, session: Session) -> None:
         session.stop_others()
 
 
-@pytest.mark.last_tier
 def test_recovery(program: Program) -> None:
     follow("recovery.md", Session(program))
 

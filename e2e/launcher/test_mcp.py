@@ -171,7 +171,6 @@ def test_a_folder_is_shared_with_python(program: Program) -> None:
     until(lambda: not (folder / "endpoint.json").exists(), "the end of the unused server")
 
 
-@pytest.mark.last_tier
 def test_the_server_of_a_folder_is_started_again(program: Program) -> None:
     folder = program.directory / "data"
 
@@ -203,7 +202,6 @@ def is_running(pid: int) -> bool:
     return True
 
 
-@pytest.mark.last_tier
 def test_an_address_needs_the_usual_credentials(program: Program) -> None:
     server = program.serve("--data", "data", "--require-keys")
     admin = {"X-Api-Key": (program.directory / "data" / "admin.key").read_text().strip()}
@@ -219,7 +217,6 @@ def test_an_address_needs_the_usual_credentials(program: Program) -> None:
     assert "set VECRAFT_API_KEY" in repr(refused.value)
 
 
-@pytest.mark.last_tier
 def test_a_folder_that_cannot_be_served_is_named(program: Program) -> None:
     (program.directory / "file").touch()
     assert "is a file, not a folder" in program.run("mcp", "file", code=1).stderr

@@ -20,8 +20,6 @@ from qdrant_client.http.exceptions import ResponseHandlingException, UnexpectedR
 from program import TIMEOUT_S, Program, until
 from qdrant_face import PROTOCOLS, options
 
-pytestmark = pytest.mark.last_tier
-
 ANNOUNCED = re.compile(r"^Qdrant's API: (\S+)$", re.MULTILINE)
 
 
@@ -78,6 +76,7 @@ def test_each_port_has_the_certificate_and_the_keys_of_the_server(
     assert "Unexpected exception" not in server.log()
 
 
+@pytest.mark.last_tier
 def test_a_cluster_serves_it_and_a_client_reads_its_own_writes(program: Program) -> None:
     place = ("--directory", "cluster")
     shape = ["--journal=1", "--storage=1", "--query=1", "--gateways=1", "--control=0", "--port=0"]

@@ -60,7 +60,6 @@ def assert_alike(clients: Clients, asked: Any, **options: Any) -> None:
     assert list(ours.values()) == sorted(ours.values(), reverse=True)
 
 
-@pytest.mark.last_tier
 @pytest.mark.parametrize(
     "formula",
     [
@@ -104,7 +103,6 @@ def test_a_formula_has_pages_thresholds_and_filters_and_may_be_a_prefetch(client
     assert_alike(clients, [1.0, 0.5], using="Dot", prefetch=inner)
 
 
-@pytest.mark.last_tier
 @pytest.mark.parametrize(
     ("formula", "text"),
     [

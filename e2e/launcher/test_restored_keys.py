@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import shlex
 
-import pytest
-
 from program import Program
 
 OPEN = "this database has keys or identities, but keys are not required"
 
 
-@pytest.mark.last_tier
 def test_a_restore_proposes_keys_and_a_start_without_them_warns(program: Program) -> None:
     original = program.serve("--data", "data", "--archive", "the archive")
     env = {"VECRAFT_ENDPOINT": original.endpoint}

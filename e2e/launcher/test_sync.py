@@ -59,7 +59,6 @@ def test_a_folder_is_synced_and_each_interface_shows_its_passages(
         db.drop("synced")
 
 
-@pytest.mark.last_tier
 def test_watch_follows_a_tenants_folder_and_ends_with_its_command(
     program: Program, tmp_path: Path
 ) -> None:

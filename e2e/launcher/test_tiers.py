@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import signal
 import subprocess
@@ -16,14 +15,12 @@ import pytest
 
 TIERS = Path(__file__).resolve().parents[1] / "tiers"
 TIMEOUT_S = 120
-SLOW = "store:last:SlowTest"
 
-# A suite notes its name and seed, and then runs the script that the test has left for it.
+# A suite notes its name, seed, scale and tags, and runs the script that the test has left for it.
 RUN = """#!/bin/sh
 cd "$(dirname "$0")/../target"
-name=${VECRAFT_SUITE:-build}
-[ "$1" = suite ] || name=build
-echo "$name $VECRAFT_SEED" >>ran
+name=${VECRAFT_SUITE:-$1}
+[ "$1" != suite ] || echo "$name,$VECRAFT_SEED,$VECRAFT_SCALE,$VECRAFT_TAGS" >>ran
 if [ -f "$name.sh" ]; then . "./$name.sh"; fi
 """
 # It has a child, a paused child, and an orphan in another session, as a folder's server is.
@@ -35,13 +32,14 @@ print(s.Popen(["sleep", "600"], start_new_session=True).pid)' >>pids
 echo $$ >>pids; mv pids started; wait
 """
 SOURCES = {
-    ".gitignore": "target/\n.vecraft/\n__pycache__/\n",
-    "pom.xml": "<module>store</module>",
+    "pom.xml": "<module>store</module>\n<module>journal/catalog</module>",
     "e2e/run": RUN,
     "store/src/test/PlainTest.java": "class PlainTest {}",
-    "store/src/test/SlowTest.java": '@Tag("last_tier")\nclass SlowTest {}',
-    "store/src/test/Contract.java": 'abstract class Contract {\n  @Tag("last_tier")\n}',
-    "store/src/test/HeirTest.java": "final class HeirTest extends Contract {}",
+    "store/src/test/ScaledTest.java": 'Integer.getInteger("vecraft.scale", 1)',
+    "journal/catalog/src/test/EtcdTest.java": "",
+    "e2e/src/test/cluster/OneTest.java": "",
+    "e2e/src/test/cluster/OtherTest.java": "",
+    "target/bin/initdb": "",
     "target/bin/docker": "#!/bin/sh\n",
 }
 
@@ -54,11 +52,10 @@ class Checkout:
         for name, text in SOURCES.items():
             self.write(name, text)
             (home / name).chmod(0o755)
-        subprocess.run(["git", "init", "-q"], cwd=home, check=True)
-        subprocess.run(["git", "add", "."], cwd=home, check=True)
         needs = ("ETCD", "MINIO", "CURL", "CHROMIUM", "NPM")
         self.environment = {f"VECRAFT_{need}": "true" for need in needs} | {
             "PATH": f"{home}/target/bin:{os.environ['PATH']}",
+            "VECRAFT_POSTGRES": f"{home}/target/bin",
             "VECRAFT_TEST_WORKERS": "4",
         }
 
@@ -90,14 +87,10 @@ class Checkout:
         assert process.returncode == code, output
         return output.splitlines()
 
-    def ran(self) -> dict[str, str]:
-        """The suites of the latest run with their seeds, but for those that every run has."""
-        lines = (line.split(" ") for line in (self.home / "target/ran").read_text().splitlines())
-        return {name: seed for name, seed in lines if name not in ("build", "lint")}
-
-    def outcomes(self, *options: str) -> dict[str, str]:
-        lines = self.run("--all", "--list", *options, code=0)[:-1]
-        return {line.split()[-1]: line.rpartition(" ")[0].strip() for line in lines}
+    def ran(self) -> dict[str, list[str]]:
+        """The suites of the latest run, each with its seed, scale and tags."""
+        lines = (line.split(",") for line in (self.home / "target/ran").read_text().splitlines())
+        return {name: settings for name, *settings in lines}
 
     def hanging_processes(self) -> list[int]:
         give_up = time.monotonic() + TIMEOUT_S
@@ -114,6 +107,7 @@ def checkout(tmp_path: Path) -> Iterator[Checkout]:
     for process in made.started:
         process.kill()
         process.communicate()
+    shutil.rmtree((tmp_path / ".vecraft/scratch").resolve(), ignore_errors=True)
 
 
 def assert_ended(pids: list[int]) -> None:
@@ -124,109 +118,118 @@ def assert_ended(pids: list[int]) -> None:
             os.kill(pid, 0)
 
 
-def test_only_a_tree_on_which_every_suite_has_passed_is_a_success(checkout: Checkout) -> None:
-    assert set(checkout.outcomes().values()) == {"not run"}
-    output = checkout.run("--all", "--only", "store:last", code=3)
-    assert output[-1].startswith("The last tier is not finished")
-    assert list(checkout.ran()) == ["store-last-HeirTest", "store-last-SlowTest"]
-    (seed,) = set(checkout.ran().values())
+def repetition(output: list[str]) -> list[str]:
+    (command,) = (line for line in output if line.startswith("  ./vecraft test "))
+    return command.split()[2:]
 
+
+def test_a_higher_tier_has_more_suites_more_tags_and_a_larger_scale(checkout: Checkout) -> None:
+    checkout.run(code=0)
+    first = checkout.ran()
+    assert first["store"] == ["", "1", "!ci_tier & !last_tier & !soak"]
+    checkout.run("--quick", "--fresh", code=0)
+    assert checkout.ran() == first
+    checkout.run("--ci", code=0)
+    ci = checkout.ran()
+    assert ci["store"] == ["", "2", "!last_tier & !soak"]
+    checkout.run("--all", "--seed", "5", code=0)
+    assert checkout.ran()["store"] == ["5", "8", "!soak"]
+    assert first.keys() < ci.keys() < checkout.ran().keys()
+
+
+def test_the_halves_of_this_checkout_have_every_suite_once() -> None:
+    def listed(*options: str) -> list[str]:
+        command = [sys.executable, TIERS / "main.py", "--list", *options]
+        return subprocess.check_output(command, text=True).split()
+
+    whole = listed("--all")
+    assert sorted(listed("--all", "local") + listed("--all", "kubernetes")) == sorted(set(whole))
+    assert {path.stem for path in TIERS.parent.glob("src/test/**/*Test.java")} < set(whole)
+    assert {"kubernetes", "ClusterEverythingTest", "ClusterFaultsTest"} < set(listed("--ci"))
+
+
+def test_a_failed_run_prints_the_command_that_repeats_its_failures(checkout: Checkout) -> None:
     checkout.script("compat", "exit 1")
-    checkout.script("api", "echo 'Left out: cut networks'")
-    output = checkout.run("--all", code=1)
-    assert "store-last-SlowTest" not in checkout.ran()
-    assert set(checkout.ran().values()) == {seed}
-    assert output[-3:-1] == ["failed   compat", "partial  api"]
-    assert re.fullmatch(rf".* --seed {seed}: 1 failed, 1 partial, \d+ passed\.", output[-1])
-
+    output = checkout.run("--all", "--only", "store", "compat", code=1)
+    failed = checkout.ran()["compat"]
     checkout.script("compat", "")
-    checkout.run("--all", code=3)
-    assert set(checkout.ran()) == {"compat", "api"}
-    checkout.script("api", "")
-    success = f"All {len(checkout.outcomes())} suites have passed on this tree with --seed {seed}."
-    assert checkout.run("--all", code=0)[-1] == success
-    assert checkout.run("--all", code=0)[-1] == success
-    assert checkout.ran() == {}
-
-    for tier in (["--quick"], []):
-        checkout.run(*tier, code=0)
-        assert "store" in checkout.ran()
+    checkout.run(*repetition(output), code=0)
+    assert checkout.ran() == {"compat": failed}
 
     checkout.script("build", "exit 1")
-    assert checkout.run("--all", "--only", SLOW, code=1)[-1] == "Suites: 1 passed, 1 failed"
-    checkout.script("build", "")
-    checkout.script("lint", "exit 1")
-    checkout.run("--all", "--only", SLOW, code=1)
-    assert checkout.outcomes()["lint"] == "failed"
+    assert checkout.run(code=1)[-1] == "Suites: 1 passed, 1 failed"
+    assert checkout.ran() == {}
 
 
-def test_the_record_belongs_to_a_tree_and_a_seed(checkout: Checkout) -> None:
-    checkout.run("--all", "--only", SLOW, "--seed", "5", code=3)
-    for other in (["--seed", "6"], ["-Dother"], ["--fresh"]):
-        assert checkout.outcomes(*other)[SLOW] == "not run"
-    checkout.write("untracked", "")
-    assert checkout.outcomes()[SLOW] == "not run"
-    (checkout.home / "untracked").unlink()
-    checkout.write("pom.xml", SOURCES["pom.xml"] + " ")
-    assert checkout.outcomes()[SLOW] == "not run"
-    checkout.write("pom.xml", SOURCES["pom.xml"])
-    assert checkout.outcomes()[SLOW] == "passed"
-
-    checkout.run("--all", "--only", "api", "--fresh", code=3)
-    assert checkout.ran()["api"] != "5"
-    assert checkout.outcomes("--seed", "5")[SLOW] == "not run"
+def test_only_takes_folders_classes_and_suites_of_higher_tiers(checkout: Checkout) -> None:
+    checkout.run("--only", "python", "store:last:PlainTest", "OneTest", code=0)
+    assert set(checkout.ran()) == {"python-client", "python-package", "store-PlainTest", "OneTest"}
+    assert checkout.ran()["OneTest"] == ["", "8", "!soak"]
+    assert "there is no suite stor;" in checkout.run("--only", "stor", code=2)[-1]
 
 
-def test_a_suite_during_which_the_tree_changes_does_not_count(checkout: Checkout) -> None:
-    checkout.script("store:last:HeirTest", "touch ../edited")
-    output = checkout.run("--all", "--only", "store:last", code=1)
-    assert output[-1].endswith("the tree has changed: edited")
-    assert list(checkout.ran()) == ["store-last-HeirTest"]
-    for _ in ("the new tree", "the old tree"):
-        assert checkout.outcomes()["store:last:HeirTest"] == "not run"
-        (checkout.home / "edited").unlink(missing_ok=True)
-
-
-def test_tests_whose_needs_are_missing_have_not_passed(checkout: Checkout) -> None:
-    checkout.write("store/src/test/EtcdTest.java", '@Tag("etcd")\nclass EtcdTest {}')
+def test_what_is_left_out_is_named_and_fails_a_complete_run(checkout: Checkout) -> None:
+    checkout.script("store", "echo 'Left out: cut networks'")
+    assert "  store: cut networks" in checkout.run("--only", "store", code=0)
+    checkout.run("--only", "store", "--complete", code=1)
+    checkout.script("store", "")
     checkout.environment["VECRAFT_ETCD"] = "missing"
-    checkout.run("--all", "--only", "store", "cluster", code=3)
-    outcomes = checkout.outcomes()
-    assert (outcomes["store"], outcomes["cluster"]) == ("partial", "not run")
-    assert "there is no etcd" in checkout.run("--quick", "--complete", code=1)[-1]
+    checkout.run("--complete", code=0)
+    checkout.run("--all", "--seed", "5", "--only", "journal", "cluster", code=3)
+    assert checkout.ran() == {"journal-catalog": ["5", "8", "!soak & !etcd"]}
+    assert "there is no etcd" in checkout.run("--ci", "--complete", code=1)[-1]
+
+
+def test_clusters_run_one_at_a_time(checkout: Checkout) -> None:
+    for suite in ("OneTest", "OtherTest"):
+        checkout.script(suite, "mkdir busy && sleep 0.5 && rmdir busy")
+    checkout.run("--only", "OneTest", "OtherTest", code=0)
+
+
+def test_a_suite_over_its_budget_is_reported_and_passes(checkout: Checkout) -> None:
+    checkout.write("e2e/tiers/budgets.toml", "default.first = 100\nstore.first = 0")
+    checkout.script("store", f"{sys.executable} -c 'import os\nwhile sum(os.times()[:2]) < 0.2: 0'")
+    (line,) = (line for line in checkout.run(code=0) if "over its budget" in line)
+    assert " store " in line
+
+
+def test_a_soak_takes_new_seeds_until_one_fails(checkout: Checkout) -> None:
+    soaked = checkout.run("--soak", "1", "--list", code=0)
+    assert [suite for suite in soaked if "store" in suite] == ["store:ScaledTest"]
+    checkout.script("store", '[ "$VECRAFT_SEED" = 5 ]')
+    checkout.run("--soak", "0", "--seed", "5", "--only", "store", code=0)
+    output = checkout.run("--soak", "60", "--seed", "5", "--only", "store", code=1)
+    seed, scale, tags = checkout.ran()["store"]
+    assert (scale, tags) == ("32", "")
+    assert repetition(output) == ["--soak", "60", "--seed", seed, "--only", "store"]
 
 
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
-def test_an_interrupted_run_leaves_no_process_and_is_continued(
-    checkout: Checkout, how: signal.Signals
-) -> None:
-    checkout.script(SLOW, HANGING)
-    runner = checkout.start("--all", "--only", "store:last")
+def test_an_interrupted_run_leaves_no_process(checkout: Checkout, how: signal.Signals) -> None:
+    checkout.script("OtherTest", HANGING)
+    runner = checkout.start("--only", "OneTest", "OtherTest")
     pids = checkout.hanging_processes()
     os.killpg(runner.pid, how)
     output = runner.communicate(timeout=TIMEOUT_S)[0]
     if how != signal.SIGKILL:
         assert runner.returncode == 130
-        assert f"not run  {SLOW}\n" in output
+        assert repetition(output.splitlines()) == ["--only", "OtherTest"]
         assert_ended(pids)
-    outcomes = checkout.outcomes()
-    assert (outcomes["store:last:HeirTest"], outcomes[SLOW]) == ("passed", "not run")
-
-    checkout.script(SLOW, "")
-    checkout.run("--all", code=0)
+    checkout.run("--only", "OneTest", code=0)
     assert_ended(pids)
-    assert "store-last-SlowTest" in checkout.ran()
-    assert "store-last-HeirTest" not in checkout.ran()
 
 
-def test_python_files_of_this_checkout_are_cut_by_their_marks_alone() -> None:
-    command = [sys.executable, TIERS / "main.py", "--all", "--list"]
-    listed = subprocess.check_output(command, text=True).split()
-    assert "launcher:last:test_undo" in listed
-    assert "launcher:last:test_tiers" not in listed
-
-
-def test_an_unknown_tag_is_refused_before_anything_runs(checkout: Checkout) -> None:
-    checkout.write("store/src/test/OldTest.java", '@Tag("long")\nclass OldTest {}')
-    (line,) = checkout.run("--quick", code=1)
-    assert 'store/src/test/OldTest.java has the unknown tag "long"' in line
+def test_an_unknown_tag_is_refused(tmp_path: Path) -> None:
+    home = TIERS.parents[1]
+    java = Path(os.environ["JAVA_HOME"]) / "bin"
+    libraries = (home / "journal/common/target/test.classpath").read_text()
+    path = f"{tmp_path}:{home}/target/hooks:{home}/e2e/hooks:{libraries}"
+    source = tmp_path / "OldTest.java"
+    source.write_text(
+        'import org.junit.jupiter.api.*; @Tag("long") class OldTest { @Test void t() {} }'
+    )
+    subprocess.run([java / "javac", "-cp", path, source], check=True)
+    junit = ["org.junit.platform.console.ConsoleLauncher", "execute", "--select-class=OldTest"]
+    done = subprocess.run([java / "java", "-cp", path, *junit], capture_output=True, text=True)
+    assert done.returncode != 0
+    assert 'OldTest has the unknown tag "long"' in done.stderr

@@ -19,6 +19,7 @@ from pathlib import Path
 PR_SET_CHILD_SUBREAPER = 36
 STOP_TIMEOUT_S = 20
 POLL_S = 0.05
+PROCESSOR_TIME = "Seconds of processor time: "
 
 
 def main() -> int:
@@ -38,6 +39,8 @@ def main() -> int:
     finally:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
         _end_all(command.pid)
+        used = os.times()
+        print(f"{PROCESSOR_TIME}{used.children_user + used.children_system:.1f}")
 
 
 def _end_all(group: int) -> None:

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Sequence
 
-from progress import Outcome, Progress
 from runner import LOGS, Result
-from suites import HOME, Suite
+from suites import HOME
 
 FAILURE_LINES = 80
 LINE_LENGTH = 400
@@ -17,31 +15,27 @@ JUNIT_COUNT = re.compile(r"^\[ +(\d+) tests successful", re.MULTILINE)
 PYTEST_COUNT = re.compile(r"(\d+) passed\b.* in [\d.]+s")
 
 
-def report(results: Sequence[Result], left_out: Sequence[str], seconds: float) -> None:
-    print(f"\nseconds  tests  suite (output in {LOGS.relative_to(HOME)})")
-    for result in sorted(results, key=lambda result: -result.seconds):
+def report(
+    results: Sequence[Result], left_out: Sequence[str], repeat: Sequence[str], seconds: float
+) -> None:
+    print(f"\nseconds  processor  tests  suite (output in {LOGS.relative_to(HOME)})")
+    for result in sorted(results, key=lambda result: -result.processor_s):
         verdict = "" if result.passed else "  FAILED"
-        print(f"{result.seconds:7.0f}  {_passed_tests(result) or '':>5}  {result.name}{verdict}")
+        if result.processor_s > result.budget_s:
+            verdict += f"  (over its budget of {result.budget_s:.0f} s)"
+        times = f"{result.seconds:7.0f}  {result.processor_s:9.0f}"
+        print(f"{times}  {_passed_tests(result) or '':>5}  {result.name}{verdict}")
     failed = [result for result in results if not result.passed]
     for result in failed:
         print(f"\nFAILED: {result.name}", *_failure(result), sep="\n")
     if left_out:
         print("\nLeft out:", *left_out, sep="\n  ")
-    print(f"\nThe run took {seconds // 60:.0f} min {seconds % 60:.0f} s.")
+    if repeat:
+        print("\nThis runs the suites that have failed or have not run:\n ", *repeat)
+    took = "{} min {} s".format(*divmod(round(seconds), 60))
+    used_s = sum(result.processor_s for result in results)
+    print(f"\nThe run took {took}, and {used_s:.0f} s of processor time outside containers.")
     print(f"Suites: {len(results) - len(failed)} passed, {len(failed)} failed")
-
-
-def report_progress(shown: Sequence[Suite], listed: Sequence[Suite], progress: Progress) -> None:
-    """Prints the outcomes of some suites, and a last line about all of them."""
-    for suite in shown:
-        print(f"{progress.outcome(suite.name):<8} {suite.name}")
-    counts = Counter(progress.outcome(suite.name) for suite in listed)
-    where = "on this tree" + f" with --seed {progress.seed}" * progress.has_begun()
-    if counts[Outcome.PASSED] == len(listed):
-        print(f"All {len(listed)} suites have passed {where}.")
-    else:
-        parts = [f"{counts[outcome]} {outcome}" for outcome in Outcome if counts[outcome]]
-        print(f"The last tier is not finished {where}: {', '.join(parts)}.")
 
 
 def _passed_tests(result: Result) -> int:

@@ -13,6 +13,9 @@ from vecraft_client import InvalidArgumentError, VecraftError, VecraftWarning
 import vecraft
 from vecraft import _commands, _models
 
+# The first tier downloads no model.
+pytestmark = pytest.mark.ci_tier
+
 MODEL = "Xenova/all-MiniLM-L6-v2"
 EXAMPLE = Path(__file__).resolve().parents[4] / "examples/search_folder.py"
 NOTES = [

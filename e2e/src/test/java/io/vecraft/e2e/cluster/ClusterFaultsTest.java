@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,11 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients write and read while processes of a cluster are killed, stopped, restarted and cut off,
  * their clocks moved and their disks filled, and while shards move from partition to partition.
  * What clients were told is held to the promises, every request to its deadline; afterwards all
- * replicas have the same. {@code -Dvecraft.faults.rounds=N} runs that many of faults chosen at
- * random instead of one of everything; {@code -Dvecraft.seed=N} repeats the choices: round I of a
- * run has those of seed N + I.
+ * replicas have the same. The scale chooses the basic faults, each fault once, or random ones.
+ * {@code -Dvecraft.faults.rounds=N} runs that many of faults chosen at random; {@code
+ * -Dvecraft.seed=N} repeats the choices: round I of a run has those of seed N + I.
  */
 class ClusterFaultsTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final String ROUNDS = "vecraft.faults.rounds";
   private static final int ROUNDS_A_CLUSTER = 10;
   private static final int STEPS = 8;
@@ -62,15 +62,13 @@ class ClusterFaultsTest {
   }
 
   @Test
-  void promisesHoldWhileOneProcessAtATimeBreaks() throws IOException {
-    run(Plan.BASIC, 1);
-  }
-
-  @Test
-  @Tag("last_tier")
   void promisesHoldWhileProcessesBreak() throws IOException {
-    Integer rounds = Integer.getInteger(ROUNDS);
-    run(rounds == null ? Plan.EVERYTHING : Plan.RANDOM, rounds == null ? 1 : rounds);
+    int randomRounds = Integer.getInteger(ROUNDS, SCALE / 10);
+    if (randomRounds > 0) {
+      run(Plan.RANDOM, randomRounds);
+    } else {
+      run(SCALE > 2 ? Plan.EVERYTHING : Plan.BASIC, 1);
+    }
   }
 
   private void run(Plan plan, int rounds) throws IOException {

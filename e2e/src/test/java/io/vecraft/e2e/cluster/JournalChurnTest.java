@@ -18,20 +18,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients write ten times what the disks of the journal nodes hold: old segments are removed, the
- * cluster stays writable, and no journal node ends. One is away meanwhile, and returns to a journal
- * that has been cut behind it. Where no small disk can be mounted, a limit in bytes stands in for
- * it.
+ * Clients write several times what the disks of the journal nodes hold: old segments are removed,
+ * the cluster stays writable, and no journal node ends. One is away meanwhile, and returns to a
+ * journal that has been cut behind it. Where no small disk can be mounted, a limit in bytes stands
+ * in for it.
  */
-@Tag("last_tier")
 class JournalChurnTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int DISK_MIB = 40;
-  private static final int DISKS_WRITTEN = 10;
+  private static final int DISKS_WRITTEN = Math.max(4, SCALE / 3);
   private static final int RECORDS = 20;
   private static final int RECORD_BYTES = 50_000;
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,24 +13,16 @@ import org.junit.jupiter.api.io.TempDir;
  * long form, {@code -Dvecraft.seed=N} repeats the plans of a run (not its interleavings).
  */
 class KillRoundsTest {
-  private static final int FEW_ROUNDS = 4;
-  private static final int ROUNDS = 10;
-  private static final int DIRECTORIES = 2;
-  private static final int DIRECTORIES_OF_LONG_FORM = 10;
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+  private static final int ROUNDS = Integer.getInteger("vecraft.crash.rounds", 2 * SCALE);
+  private static final int DIRECTORIES = Math.clamp(ROUNDS / 8, 1, 10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path root;
 
   @Test
   void nothingAcknowledgedIsLostAndNothingHappensTwice() throws IOException {
-    run(FEW_ROUNDS, 1);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void theSameHoldsInMoreRoundsAndDirectories() throws IOException {
-    int rounds = Integer.getInteger("vecraft.crash.rounds", ROUNDS);
-    run(rounds, rounds > ROUNDS ? DIRECTORIES_OF_LONG_FORM : DIRECTORIES);
+    run(ROUNDS, DIRECTORIES);
   }
 
   private void run(int rounds, int directories) throws IOException {

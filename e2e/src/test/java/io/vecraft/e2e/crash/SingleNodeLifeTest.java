@@ -18,8 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
  * equals the model, and every acknowledged snapshot restores to the model of its moment.
  */
 class SingleNodeLifeTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final long SEED = Long.getLong("vecraft.seed", 1);
-  private static final int LIVES = Integer.getInteger("vecraft.life.rounds", 2);
+  private static final int LIVES = Math.ceilDiv(SCALE, 8);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -34,15 +35,9 @@ class SingleNodeLifeTest {
 
   @Test
   @Tag("last_tier")
-  void readsAndSnapshotsAreTrue() throws IOException {
-    live(SEED, 1);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void readsAndSnapshotsAreTrueInLongerLives() throws IOException {
+  void readsAndSnapshotsAreTrueInRandomLives() throws IOException {
     for (int life = 0; life < LIVES; life++) {
-      live(SEED + life, 2);
+      live(SEED + life, 1 + life % 2);
     }
   }
 

@@ -3,25 +3,20 @@ package io.vecraft.e2e.everything;
 import io.vecraft.e2e.everything.server.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test of everything on a cluster of processes. */
 class ClusterEverythingTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @Test
   void everyAnswerEqualsTheModel() throws IOException {
-    seeds().run(0, 1);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void alsoWithManySeeds() throws IOException {
-    seeds().run(1, 4);
+    seeds().run(Math.ceilDiv(SCALE, 2));
   }
 
   /** The seeds with data nodes also have a restore. */

@@ -4,27 +4,20 @@ import io.vecraft.e2e.everything.server.EmbeddedServer;
 import io.vecraft.e2e.everything.server.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test of everything on a single node. */
 class EverythingTest {
-  private static final int SEEDS = 2;
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @Test
   void everyAnswerEqualsTheModel() throws IOException {
-    seeds().run(0, SEEDS);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void alsoWithManySeeds() throws IOException {
-    seeds().run(SEEDS, 24);
+    seeds().run(SCALE);
   }
 
   /** Only a server in this process shows its threads, and only one in another can be killed. */

@@ -145,7 +145,7 @@ record Plan(
    *
    * <p>The number of the seed decides what a few seeds in a row must not miss by chance: every
    * fourth has all features, every eighth is three times as long, and every second has a restore.
-   * Two of four end with erasures, for which the default tier has no time.
+   * Two of four end with erasures, which take minutes.
    */
   static Plan draw(long seed, Dice dice, Server server) {
     boolean whole = seed == nextWithAllFeatures(seed);

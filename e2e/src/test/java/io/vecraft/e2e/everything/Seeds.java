@@ -49,13 +49,12 @@ final class Seeds {
   }
 
   /**
-   * @param skipped seeds that another tier runs
    * @param count the least number of seeds, unless a time is set
    */
-  void run(int skipped, int count) throws IOException {
+  void run(int count) throws IOException {
     long chosen = Long.getLong("vecraft.seed", 1);
     // A tier has time for few seeds, so it begins at one with all features.
-    long seed = MINUTES == null ? Plan.nextWithAllFeatures(chosen) + skipped : chosen;
+    long seed = MINUTES == null ? Plan.nextWithAllFeatures(chosen) : chosen;
     long first = seed;
     long end = System.nanoTime() + (MINUTES == null ? 0 : TimeUnit.MINUTES.toNanos(MINUTES));
     do {

@@ -22,12 +22,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Histories of a running standalone, recorded from outside while its replicas lag and stand still.
- * {@code -Dvecraft.history.runs=N} records more, {@code -Dvecraft.seed=N} repeats the choices of a
- * run (not its interleavings).
+ * {@code -Dvecraft.scale=N} records more, {@code -Dvecraft.seed=N} repeats the choices of a run
+ * (not its interleavings).
  */
 @TestInstance(Lifecycle.PER_CLASS)
 class RecordedHistoriesTest {
-  private static final int RUNS = 4;
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+  private static final int RUNS = 2 + SCALE;
 
   @TempDir static Path directory;
 
@@ -35,7 +36,7 @@ class RecordedHistoriesTest {
 
   @BeforeAll
   void record() throws IOException {
-    int runs = Integer.getInteger("vecraft.history.runs", RUNS);
+    int runs = RUNS;
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("Recorded histories: %d, -Dvecraft.seed=%d%n", runs, seed);
     var random = new Random(seed);

@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * failure names its seed, and {@code -Dvecraft.seed=N -Dvecraft.sim.seeds=1} runs that one again.
  */
 class SimulationTest {
-  private static final long SEEDS = Long.getLong("vecraft.sim.seeds", 10_000);
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+  private static final long SEEDS =
+      Long.getLong("vecraft.sim.seeds", SCALE == 1 ? 500 : 1_250L * SCALE);
   private static final long MISTAKE_SEEDS_MAX = 6_000;
   private static final int FAILURES_SHOWN = 3;
 

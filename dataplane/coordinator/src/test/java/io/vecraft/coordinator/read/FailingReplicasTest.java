@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(
     value = Wiring.class,
     names = {"REMOTE_STORAGE", "REMOTE_QUERY"})
-@Tag("default_tier")
+@Tag("ci_tier")
 class FailingReplicasTest {
   private static final int READERS = 3;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
 @EnumSource(Wiring.class)
-@Tag("default_tier")
+@Tag("ci_tier")
 class ReadModesTest {
   private static final QueryConfig CONFIG = new QueryConfig(1 << 20, Duration.ofMinutes(1), 10);
 

@@ -59,7 +59,7 @@ class TreeReadsTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void aDeadlineThatPassesWhileAnIndexIsBuiltIsReportedAsNotReady() throws Exception {
     var rounds = new AtomicInteger();
     shard.beforeRound =

@@ -246,7 +246,7 @@ class QueryRoundsTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void anUnresponsiveShardLeavesTheOthersTimeForAPartialAnswer() {
     var released = new CompletableFuture<Boolean>();
     StorageNodeView frozen =
@@ -327,7 +327,7 @@ class QueryRoundsTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void aProcessOfAnEarlierReleaseIsNamedOrPassedOver() {
     StorageNodeView old = wiring.remote(cluster.nodes.getFirst(), "Run");
     assertThatExceptionOfType(VecraftException.class)

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files replace the memory of stored rows on Linux; elsewhere the rows stay in memory. */
+@Tag("disk")
 class ReleasedRowsTest {
   private static final RowFormat FORMAT = new RowFormat("released", 3_000, true);
   private static final int CHUNK = 1 << FORMAT.chunkShift();

@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checkpoints of a large shard that changes little. */
+@Tag("disk")
 class CheckpointCostTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int DIMENSION = 16;
   private static final int PER_REQUEST = 1_000;
 
@@ -71,13 +73,8 @@ class CheckpointCostTest {
 
   @Test
   void tenInsertsWriteLittle() throws IOException {
-    assertThat(bytesOfTenInserts(20_000)).isLessThan(5_000_000);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void tenInsertsIntoAMillionRecordsWriteLittle() throws IOException {
-    assertThat(bytesOfTenInserts(1_000_000)).isLessThan(5_000_000);
+    assertThat(bytesOfTenInserts(Math.clamp(1_000L * SCALE * SCALE, 20_000, 1_000_000)))
+        .isLessThan(5_000_000);
   }
 
   private long bytesOfTenInserts(int count) throws IOException {

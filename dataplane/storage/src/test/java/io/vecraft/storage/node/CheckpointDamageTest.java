@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * checkpoint before, from another node or from the journal, and never answered from. What is
  * compared with is a node that was never damaged.
  */
-@Tag("default_tier")
+@Tag("ci_tier")
 class CheckpointDamageTest {
   /** Magic, version, row bytes, first row, rows, checksum: the end of a file of rows. */
   private static final int TRAILER_BYTES = 36;

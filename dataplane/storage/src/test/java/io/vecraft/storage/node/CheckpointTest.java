@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts from checkpoints, and damage of every file, against a node that never stopped. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class CheckpointTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);
@@ -280,7 +280,6 @@ class CheckpointTest {
   }
 
   @Test
-  @Tag("last_tier")
   void aFlippedBitOfAnyFileIsFoundAndTheShardRebuilt() throws IOException {
     write(80);
     StorageNode node = open("node");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The compaction of a shard whose exact values are in files, on a node that has no room for them.
  */
 @Tag("last_tier")
+@Tag("disk")
 class CompactionMemoryTest {
   private static final int DIMENSION = 2_048;
   private static final int COUNT = 20_000;

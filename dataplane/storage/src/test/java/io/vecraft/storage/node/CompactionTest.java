@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old versions go, answers inside the window stay as they are, memory and disk come back. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class CompactionTest {
   private static final int IDS = 40;
 
@@ -441,7 +441,6 @@ class CompactionTest {
 
   /** Overwriting for ever takes no more than the window and a share of what is dead. */
   @Test
-  @Tag("last_tier")
   void memoryAndDiskStayBoundedUnderEndlessOverwrites() throws IOException {
     long bytesAtFirst = 0;
     for (int round = 0; round < 8; round++) {

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Erasures on a storage node without a gateway, so hidden records stay until the test deletes them.
  */
-@Tag("default_tier")
+@Tag("ci_tier")
 class ErasureTest {
 
   private static final String SECRET = "{\"name\":\"zanzibar\"}";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * More vectors arrive than fit into a node in the fastest layout, while searches run. The memory is
  * what Linux reports; other systems report none, and the node follows its formula alone.
  */
+@Tag("disk")
 class FillingNodeTest {
   private static final int PER_REQUEST = 250;
   private static final int BACKLOG_MAX = 1_000;
@@ -51,7 +52,7 @@ class FillingNodeTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("soak")
   void halfAMillionVectorsFitIntoOneGibibyte() {
     fill(definition(384), 500_000, 1L << 30, 20);
   }

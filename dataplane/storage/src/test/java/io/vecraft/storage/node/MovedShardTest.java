@@ -45,15 +45,14 @@ import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards go from one partition of a real journal to another, under replicas that follow them. */
 class MovedShardTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int SHARDS = 3;
   private static final int FIRST = Partitions.FIRST_DATA;
 
@@ -185,16 +184,9 @@ class MovedShardTest {
     return "{\"v\":" + value + "}";
   }
 
-  /** One, or as many as {@code -Dvecraft.moves.seeds} says. */
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("vecraft.moves.seeds", 1));
-  }
-
-  @Tag("last_tier")
-  @ParameterizedTest
-  @ValueSource(longs = {2, 3, 4})
-  void replicasFollowShardsWithFurtherSeeds(long seed) {
-    replicasFollowShardsWhateverHappensBetween(seed);
+    long first = Long.getLong("vecraft.seed", 1);
+    return LongStream.range(first, first + Math.ceilDiv(SCALE, 2));
   }
 
   /** Random writes, transactions, moves, checkpoints and restarts, against a map. */

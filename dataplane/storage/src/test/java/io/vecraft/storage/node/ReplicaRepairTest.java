@@ -66,6 +66,8 @@ class ReplicaRepairTest {
       Inside.damage(replica, "first");
       await(() -> isFedByAnother(replica, before));
       PartitionReplay rebuilding = replica.replay().orElseThrow();
+      // The node lists the replay a moment after the replica has got it.
+      await(() -> node.groups().stream().anyMatch(g -> g.replay() == rebuilding));
       ReplicaGroup group =
           node.groups().stream().filter(g -> g.replay() == rebuilding).findFirst().orElseThrow();
       assertThat(replica.damage()).isPresent();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that has no room for the exact values and the payloads of its shard. */
 @Tag("last_tier")
+@Tag("disk")
 class SmallestLayoutTest {
   private static final int DIMENSION = 2_048;
   private static final int COUNT = 12_000;

@@ -40,18 +40,20 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Shards of a real journal are split under storage nodes that build, replay and lose the children.
  */
 class SplitShardTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Precondition ABSENT = Precondition.newBuilder().setIfAbsent(true).build();
 
@@ -99,15 +101,12 @@ class SplitShardTest {
     return journal.catalog().requireCollection("docs");
   }
 
-  @Tag("last_tier")
-  @ParameterizedTest
-  @ValueSource(longs = {2, 3, 4, 5, 6})
-  void childrenHaveThePastWithFurtherSeeds(long seed) throws InterruptedException {
-    childrenHaveThePastWhateverHappensBetween(seed);
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Math.ceilDiv(SCALE, 2));
   }
 
   @ParameterizedTest
-  @ValueSource(longs = 1)
+  @MethodSource("seeds")
   void childrenHaveThePastWhateverHappensBetween(long seed) throws InterruptedException {
     var random = new Random(seed);
     beginControl();
@@ -301,7 +300,7 @@ class SplitShardTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void whatIsPinnedStaysReadableInParentAndChildren() {
     var window = docs().getDefinition().toBuilder().setTimeTravelWindowS(1);
     var alter = AlterCollection.newBuilder().setCollectionId(docs().getId()).setDefinition(window);
@@ -328,18 +327,11 @@ class SplitShardTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = 1)
+  @MethodSource("seeds")
   void childrenHaveThePastAcrossDetachments(long seed) throws InterruptedException {
     detaches = true;
     childrenHaveThePastWhateverHappensBetween(seed);
     assertThat(ShardFamilies.heads(docs())).hasSizeGreaterThan(2);
-  }
-
-  @Tag("last_tier")
-  @ParameterizedTest
-  @ValueSource(longs = {2, 3, 4, 5, 6})
-  void childrenHaveThePastAcrossDetachmentsWithFurtherSeeds(long seed) throws InterruptedException {
-    childrenHaveThePastAcrossDetachments(seed);
   }
 
   @Test

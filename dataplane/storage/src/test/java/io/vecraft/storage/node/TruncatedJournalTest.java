@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A journal whose beginning has been removed: only what no shard needs, and a shard that is damaged
  * afterwards is made again from what is left, or said to be lost.
  */
-@Tag("default_tier")
+@Tag("ci_tier")
 class TruncatedJournalTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);
@@ -381,11 +381,14 @@ class TruncatedJournalTest {
       CollectionState later = journal.create("later", 2, 2, Map.of());
       journal.write(later, journal.upsert(later, "a", "{}", TestJournal.always(), 1, 2), "a");
       long now = journal.barrier();
-      // Until all shared replays have been replaced, reads fail with "unavailable".
+      // Until all shared replays have been replaced, reads fail with "unavailable". A new shard
+      // that still meets the cut is rebuilt from the other node.
       Awaitility.await("the shared replays continue")
           .atMost(Duration.ofMinutes(2))
-          .ignoreExceptionsMatching(
-              e -> e instanceof VecraftException v && v.code() == ErrorCode.UNAVAILABLE)
+          .ignoreExceptionsMatching(e ->
+              e instanceof VecraftException v
+                  && (v.code() == ErrorCode.UNAVAILABLE
+                      || v.getMessage().contains("is being rebuilt: partition")))
           .until(
               () ->
                   journal.readers(node, later, now).stream()

@@ -21,22 +21,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random logs in random pieces against the model, at random stamps. */
 class PartitionMergeTest {
-  private static final int ROUNDS = Integer.getInteger("vecraft.test.rounds", 15);
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+  private static final int ROUNDS = 8 * SCALE;
 
   @Test
   void whatIsAppliedIsAFunctionOfTheLogsHoweverTheyArrive() {
     replayRandomLogs(ROUNDS);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void thatHoldsForMoreLogs() {
-    replayRandomLogs(60);
   }
 
   private void replayRandomLogs(int rounds) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores begin with archived checkpoints, and have the same records without them. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class CheckpointRestoreTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String DOCS = "/v1/collections/docs";
@@ -179,7 +179,6 @@ class CheckpointRestoreTest {
   }
 
   @Test
-  @Tag("last_tier")
   void aDeleteThatWasCondensedAwayRevivesNoRecord() throws IOException {
     write(0, RECORDS);
     awaitCheckpoint();

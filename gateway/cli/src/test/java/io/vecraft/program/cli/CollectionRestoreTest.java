@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A collection of the past comes back next to what there is now. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class CollectionRestoreTest {
   private static final int RECORDS = 1_200;
   private static final List<String> IDS =
@@ -243,7 +243,6 @@ class CollectionRestoreTest {
   }
 
   @Test
-  @Tag("last_tier")
   void aCopyAndAnExportHaveIndexesAnnotationsAndTheVectorsOfTheirMoment() throws IOException {
     create("other");
     send(

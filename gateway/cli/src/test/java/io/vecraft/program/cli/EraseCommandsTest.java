@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An erasure from its question to its end, on an idle server without an archive. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class EraseCommandsTest {
 
   private final InputStream input = System.in;

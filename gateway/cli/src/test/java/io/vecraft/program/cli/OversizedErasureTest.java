@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The erasure of a record whose size has decided a transaction waits for a full backup. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class OversizedErasureTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The flags of {@code vecraft patch} against a server. JSON is written with single quotes. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class PatchCommandTest {
   private static final String BEFORE = "{'a':{'b':1,'c':2},'l':[{'p':1},{'p':2}]}";
   private static final String DOCS = RestClient.path("docs");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The records of a full backup name no tenant, so their stored ids alone have to. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class TenantBackupTest {
   private static final Duration PAUSE = Duration.ofMillis(200);
 

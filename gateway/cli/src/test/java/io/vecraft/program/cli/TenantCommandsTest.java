@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that move records keep them with their tenants. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class TenantCommandsTest {
   private static final String HOME = System.getProperty("user.home");
 

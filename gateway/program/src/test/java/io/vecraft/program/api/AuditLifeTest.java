@@ -146,7 +146,7 @@ class AuditLifeTest {
 
   /** Long, because a gateway that cannot write its last events waits for seconds when it stops. */
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void whileTheJournalIsFullStrictReadsFailAndOthersLoseTheirEvents() {
     try (var db = new AuditedServer(directory, config -> config)) {
       db.create("docs", ",\"audit\":\"results\"");

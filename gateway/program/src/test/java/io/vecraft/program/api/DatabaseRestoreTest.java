@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A data directory is lost; its clients continue with the restored one. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class DatabaseRestoreTest {
   private static final String VECTORS = "/v1/collections/a/vectors";
 

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the machine is moved on. What is on disk stays within 1.3 times of what the settings promise.
  */
 @Tag("last_tier")
+@Tag("disk")
 class DiskUseTest {
   private static final double TOLERANCE = 1.3;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erasures as clients see them. The test of everything searches the files. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class ErasureApiTest {
 
   private static final String ERASURES = "/v1/erasures";

@@ -131,7 +131,7 @@ class EvaluationApiTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void recallIsWhatSingleSearchesShowAndLeavesOutTheRecordItself() throws IOException {
     send("PUT", "graph", "{'dimension': 24, 'index': {'m': 4, 'ef_construction': 16}}");
     var random = new Random(1);

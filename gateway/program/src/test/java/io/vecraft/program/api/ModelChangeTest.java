@@ -255,7 +255,7 @@ class ModelChangeTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void aStopDoesNotWaitForTheServiceAndTheNextStartContinues() {
     server.create("stopped", PLAIN);
     server.write("stopped", "a", "stall");
@@ -329,7 +329,7 @@ class ModelChangeTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void theCommandsChangeTheModelAndAnUndoEmbedsAgain() throws IOException {
     server.create("undone", FLAT);
     String past = server.write("undone", "a", "apple").get("hlc").asText();
@@ -356,7 +356,7 @@ class ModelChangeTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void theJavaClientChangesToALocalModelWithPassages() {
     server.create("java", PLAIN);
     server.write("java", "a", "apple");
@@ -379,7 +379,7 @@ class ModelChangeTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void theStandbyOfAResourceInheritsNoSetting() {
     String owner = "X-Collection-Owner: team/owned";
     String model = "'provider':'onnx','model':'maker/tiny'";
@@ -394,7 +394,7 @@ class ModelChangeTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void grpcPreparesSwitchesAndDrops() {
     server.create("grpc", PLAIN);
     server.write("grpc", "a", "apple");

@@ -340,7 +340,7 @@ class PassagesApiTest {
   }
 
   @Test
-  @Tag("last_tier")
+  @Tag("ci_tier")
   void passagesCountTowardsASplitAndSurviveItAndARestart(@TempDir Path directory)
       throws IOException {
     try (var own = new PassageServer(directory, Map.of(EngineLimit.SPLIT_RECORDS, 20L))) {

@@ -43,9 +43,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of the past shows what the live one had. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class PastServerTest {
-  private static final int MOMENTS = Integer.getInteger("vecraft.past.moments", 50);
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+  private static final int MOMENTS = 2 * SCALE;
 
   /** Of the random moments, so many are also read one collection at a time. */
   private static final int THOROUGH = Math.ceilDiv(MOMENTS, 4);

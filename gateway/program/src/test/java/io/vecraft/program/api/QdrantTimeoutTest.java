@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes of Qdrant's API whose {@code timeout} passes while the replica stands still. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class QdrantTimeoutTest {
   private static final String WAITING = "?wait=true&timeout=1";
   private static final AtomicBoolean STOPPED = new AtomicBoolean();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real response of every route matches the OpenAPI document that the same server publishes. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class ResponseSchemasTest {
   private static final String JSON_SCHEMA = "/content/application~1json/schema";
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots through a running server. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class SnapshotsTest {
   private static final String SNAPSHOTS = "/v1/snapshots";
   private static final String VECTORS = "/v1/collections/a/vectors";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An embedding service that stalls costs those that need it, and leaves room for the others. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class StalledEmbeddingTest {
   private static final String TEXT = "{\"text\":\"hello\"}";
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class SentenceModelTest {
 
   /** Downloads the model of the examples, unless Hugging Face's cache has it. */
   @Test
+  @Tag("ci_tier")
   void theModelOfTheExamplesGivesTheVectorsOfSentenceTransformers() throws IOException {
     JsonNode cases =
         new ObjectMapper().readTree(getClass().getResourceAsStream("reference.json")).path("cases");
@@ -74,6 +76,7 @@ class SentenceModelTest {
   }
 
   @Test
+  @Tag("ci_tier")
   void aCallWhoseTimeRunsOutContinuesWhenItIsRepeated() {
     SentenceModel model = load(ModelSource.EXAMPLE);
     List<String> texts = IntStream.range(0, 16).mapToObj(i -> i + " cat".repeat(250)).toList();

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The two storage nodes of a single node stand for those of a cluster. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class StorageWarmingTest {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ways in which a data directory comes to be in another place, or in two. */
-@Tag("last_tier")
+@Tag("ci_tier")
 class ArchiveClaimTest {
   @TempDir Path directory;
 

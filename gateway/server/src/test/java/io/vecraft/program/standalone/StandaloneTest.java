@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standalone as its operator meets it: metadata lost, keys, certificates renewed. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class StandaloneTest {
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -105,7 +105,6 @@ class StandaloneTest {
   }
 
   @Test
-  @Tag("last_tier")
   void aDamagedJournalIsRepairedFromItsArchive(@TempDir Path archive) throws Exception {
     int records = 100;
     var config = config().archive(Optional.of(new ArchiveSettings(archive.toString()))).build();
@@ -127,13 +126,7 @@ class StandaloneTest {
 
   @Test
   void aDamagedJournalIsNamedAndServedOnlyWithItsLossAccepted() throws Exception {
-    damageAndAcceptLoss(60);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void theSameHoldsForALongerJournal() throws Exception {
-    damageAndAcceptLoss(300);
+    damageAndAcceptLoss(Math.clamp(40L * Integer.getInteger("vecraft.scale", 1), 60, 300));
   }
 
   private void damageAndAcceptLoss(int records) throws Exception {

@@ -43,9 +43,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An archive that is condensed and cleaned shows the same as one that never is. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class ArchiveRetentionTest {
-  private static final int ROUNDS = Integer.getInteger("vecraft.retention.rounds", 2);
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
+  private static final int ROUNDS = Math.ceilDiv(SCALE, 4);
   private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final Duration WINDOW = Duration.ofHours(5);
   private static final Duration REQUESTS = Duration.ofMinutes(30);
@@ -91,12 +92,6 @@ class ArchiveRetentionTest {
 
   @Test
   void everyMomentOfTheWindowAndEverySnapshotStaysAsItWas() {
-    compareJournals(1);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void theSameHoldsForMoreJournals() {
     compareJournals(ROUNDS);
   }
 

@@ -31,11 +31,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A blanked archive decides all other records as the original does, and has no erased contents. */
 final class ErasurePassTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
 
   private static final long SEED = Long.getLong("vecraft.seed", 1);
 
@@ -64,13 +64,7 @@ final class ErasurePassTest {
 
   @Test
   void allOtherRecordsKeepTheirVersionsAndContents() {
-    compareJournals(2);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void theSameHoldsForMoreJournals() {
-    compareJournals(25);
+    compareJournals(Math.max(2, SCALE));
   }
 
   private void compareJournals(int rounds) {

@@ -36,8 +36,9 @@ import org.junit.jupiter.api.Test;
 
 /** An archive that loses records and is healed shows the same as one that never lost any. */
 class HealingTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final long SEED = Long.getLong("vecraft.seed", 1);
-  private static final int ROUNDS = Integer.getInteger("vecraft.healing.rounds", 1);
+  private static final int ROUNDS = Math.ceilDiv(SCALE, 8);
   private static final Duration WINDOW = Duration.ofHours(5);
   private static final Duration AUDIT_KEEP = Duration.ofHours(12);
   private static final Partitions PARTITIONS = RandomJournal.PARTITIONS;

@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three journal nodes behind sockets, used as one. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class RoutedJournalTest {
   private static final int DATA = Partitions.FIRST_DATA;
   private static final ClusterIdentity CLUSTER =

@@ -24,7 +24,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * partition is where it is wanted and nobody else has anything of it.
  */
 class MovedPartitionSimulationTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int PARTITION = 3;
   private static final int STEPS = 150;
   private static final int CALM_STEPS = 400;
@@ -276,13 +276,7 @@ class MovedPartitionSimulationTest {
 
   @Test
   void whatCountsIsNeverDeletedAndInTheEndItIsWhereItIsWanted() {
-    simulate(300);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void theSameHoldsForMoreSeeds() {
-    simulate(2_000);
+    simulate(150 * SCALE);
   }
 
   private void simulate(int seeds) {

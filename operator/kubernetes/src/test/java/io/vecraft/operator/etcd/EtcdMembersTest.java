@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("etcd")
-@Tag("default_tier")
+@Tag("ci_tier")
 class EtcdMembersTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final MemberStart CREATE = new MemberStart.Create();

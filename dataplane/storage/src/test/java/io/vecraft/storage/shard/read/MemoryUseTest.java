@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a shard takes, against the formula of docs/sizing.md. Prints the figures; {@code
  * -Dvecraft.memory.records=200000} for those of the page.
  */
+@Tag("disk")
 class MemoryUseTest {
   private static final int RECORDS = Integer.getInteger("vecraft.memory.records", 20_000);
   private static final int DIMENSION = 128;

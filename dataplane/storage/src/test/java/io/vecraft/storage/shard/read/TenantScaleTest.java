@@ -46,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards with very many tenants, and with very large ones. */
+@Tag("disk")
 class TenantScaleTest {
   private static final ShardId ID = new ShardId(1, 0);
   private static final int DIMENSION = 24;

@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@link FieldModel}: at present and in the past, before and after a compaction.
  */
 class FieldModelTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
   private static final Map<String, String> SCHEMA =
@@ -78,16 +79,9 @@ class FieldModelTest {
   private final Random random = new Random(seed);
 
   @ParameterizedTest
-  @EnumSource(names = {"NEVER", "HALF_WAY", "AS_INDEXES"})
-  void readsEqualTheModel(Declared declared) throws IOException {
-    run(declared, 2_600, 25);
-  }
-
-  @Tag("last_tier")
-  @ParameterizedTest
   @EnumSource
-  void manyReadsEqualTheModel(Declared declared) throws IOException {
-    run(declared, 2_600, 200);
+  void readsEqualTheModel(Declared declared) throws IOException {
+    run(declared, 2_600, 12 * SCALE + 1);
   }
 
   @Tag("last_tier")

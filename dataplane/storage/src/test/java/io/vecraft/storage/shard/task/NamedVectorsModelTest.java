@@ -50,7 +50,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  * scores are exact and many are equal.
  */
 class NamedVectorsModelTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final int IDS = 40;
   private static final int[] INDICES = {0, 1, 7, Integer.MAX_VALUE, Integer.MIN_VALUE, -2, -1};
@@ -89,13 +89,7 @@ class NamedVectorsModelTest {
 
   @Test
   void shardsAnswerAsTheModel() throws IOException {
-    run(4, 25);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void shardsAnswerAsTheModelInManyRuns() throws IOException {
-    run(16, 50);
+    run(2 * SCALE, Math.clamp(4L * SCALE, 25, 50));
   }
 
   private void run(int seeds, int steps) throws IOException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link EtcdMetaStore} on a real etcd. */
 @Tag("etcd")
-@Tag("default_tier")
+@Tag("ci_tier")
 class EtcdMetaStoreTest extends MetaStoreContract {
   private static final AtomicInteger TESTS = new AtomicInteger();
   @TempDir static Path shared;
@@ -240,6 +240,7 @@ class EtcdMetaStoreTest extends MetaStoreContract {
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
                 "-genkeypair",
                 "-keystore",
                 store.toString(),

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What closing in memory needs of Ratis. The simulation has the interleavings. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class ClosedInMemoryTest {
   private static final int DATA = Partitions.FIRST_DATA;
   private static final PartitionSettings PARTITION =

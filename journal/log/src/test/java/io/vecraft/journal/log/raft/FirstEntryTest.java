@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower whose leaders have committed nothing yet. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class FirstEntryTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =

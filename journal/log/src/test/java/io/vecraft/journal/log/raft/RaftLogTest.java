@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract, with three replicas on real sockets and files. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class RaftLogTest extends ReplicatedLogContract {
   @TempDir Path directory;
   private RaftCluster cluster;

@@ -46,8 +46,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas, and what is done to them. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class RaftReplicationTest {
+  private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS = settings(PARTITION);
   private static final long T = Stamp.of(1_000_000, 0, 0);
@@ -137,13 +138,7 @@ final class RaftReplicationTest {
 
   @Test
   void anotherLeadsWhenTheLeaderIsGoneAndNothingAcknowledgedIsLost() {
-    crashLeaders(1);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void nothingAcknowledgedIsLostWhenLeadersAreGoneOneAfterTheOther() {
-    crashLeaders(3);
+    crashLeaders(Math.min(3, Math.ceilDiv(SCALE, 2)));
   }
 
   private void crashLeaders(int rounds) {
@@ -452,13 +447,7 @@ final class RaftReplicationTest {
   /** What was refused once must not be accepted when the entries are applied again. */
   @Test
   void randomCrashesLeaveEveryReplicaWithWhatTheStateMachineAloneDecides() {
-    crashAtRandom(2);
-  }
-
-  @Test
-  @Tag("last_tier")
-  void moreRandomCrashesDoToo() {
-    crashAtRandom(6);
+    crashAtRandom(SCALE);
   }
 
   private void crashAtRandom(int rounds) {

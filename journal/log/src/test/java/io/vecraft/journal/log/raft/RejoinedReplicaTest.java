@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that were deleted, and are there again. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class RejoinedReplicaTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose stream broke sends entries again while the follower still writes them. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class RepeatedEntriesTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =

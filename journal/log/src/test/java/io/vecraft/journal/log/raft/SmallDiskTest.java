@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas whose disks are small, or smaller than those of the others. */
-@Tag("default_tier")
+@Tag("ci_tier")
 class SmallDiskTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =

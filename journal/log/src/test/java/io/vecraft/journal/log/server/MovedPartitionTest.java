@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A partition goes from the nodes that the journal was made with to others, and comes back. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class MovedPartitionTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 7), 1, new Partitions(1));

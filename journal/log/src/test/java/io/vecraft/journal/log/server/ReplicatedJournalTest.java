@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three journal nodes with replicas of all partitions, whose leaders change as the tests say. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class ReplicatedJournalTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 6), 1, new Partitions(1));
@@ -410,7 +410,6 @@ final class ReplicatedJournalTest {
   }
 
   @Test
-  @Tag("last_tier")
   void erasedContentsLeaveTheSegmentsAndConsensusLogsOfAllReplicas() throws IOException {
     var level = RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.DOCUMENTS);
     append(Appends.of("", Operation.newBuilder().setRaiseFeatureLevel(level).build()));

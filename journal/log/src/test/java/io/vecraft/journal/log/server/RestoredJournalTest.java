@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Journal nodes that begin with the records of another journal. */
-@Tag("default_tier")
+@Tag("ci_tier")
 final class RestoredJournalTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 8), 2, new Partitions(1), List.of(new UUID(5, 7)));
