@@ -10,7 +10,7 @@ import io.vecraft.e2e.history.AgreeingReplicas;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.e2e.program.Program;
 import io.vecraft.e2e.upgrade.KeptAnswers;
-import io.vecraft.e2e.upgrade.LastRelease;
+import io.vecraft.e2e.upgrade.Release;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.program.local.LocalCluster;
 import java.io.IOException;
@@ -21,20 +21,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of the last release is upgraded one process after the other, while clients write and
- * read. Whenever a process that serves reads is replaced, every kind of read has its former answer.
- * In each state the cluster does what docs/upgrading.md says.
+ * A cluster of a release is upgraded one process after the other, while clients write and read.
+ * Whenever a process that serves reads is replaced, every kind of read has its former answer. In
+ * each state the cluster does what docs/upgrading.md says.
  *
  * <p>A gateway that fails at one process asks another, so only a role whose processes are all old
  * or all new shows a fault for certain. The two orders contain each such combination of query
  * processors and storage nodes, under an old and a new gateway.
+ *
+ * <p>The last release has today's feature level and options, so its upgrade must refuse nothing.
+ * The refusals need an older release, and both orders: only one has a new query processor with old
+ * storage nodes, and only the other has the opposite.
  */
-@Tag("last_tier")
 class UpgradeTest {
   private static final List<String> ORDER =
       List.of(
@@ -49,15 +51,16 @@ class UpgradeTest {
           "journal-3",
           "gateway-2");
 
+  private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final String HEAP = "192m";
   private static final String AT = "/v1/collections/";
   private static final String STRONG = "{\"consistency_level\":\"strong\"}";
   private static final String WORDS = "{\"text_fields\":{\"text\":{}}}";
 
-  /** Needs a feature level that the last release lacks. */
+  /** Needs a feature level that {@link Release#ofLowerLevel} lacks. */
   private static final String NEXT_LEVEL = "{\"text_fields\":{\"text\":{}},\"text_revision\":2}";
 
-  /** Needs a query processor and a storage node that are later than the last release. */
+  /** Needs a query processor and a storage node that are later than that release. */
   private static final String NEW_READ =
       "{\"k\":0,\"total\":true,\"consistency_level\":\"strong\"}";
 
@@ -68,25 +71,32 @@ class UpgradeTest {
   @TempDir Path directory;
 
   private final List<String> upgraded = new ArrayList<>();
-  private List<String> release;
+  private Release release;
   private LocalCluster cluster;
   private KeptAnswers answers;
 
   @Test
+  void fromTheLastRelease() throws IOException {
+    boolean forward = SEED % 2 != 0;
+    upgrade(
+        Release.last(), forward ? ORDER : ORDER.reversed(), forward ? "storage-1" : "journal-1");
+  }
+
+  @Test
   void fromTheGatewaysToTheJournal() throws IOException {
-    upgrade(ORDER, "storage-1");
+    upgrade(Release.ofLowerLevel(), ORDER, "storage-1");
   }
 
   @Test
   void fromTheJournalToTheGateways() throws IOException {
-    upgrade(ORDER.reversed(), "journal-1");
+    upgrade(Release.ofLowerLevel(), ORDER.reversed(), "journal-1");
   }
 
-  private void upgrade(List<String> order, String returning) throws IOException {
-    long seed = Long.getLong("vecraft.seed", 1);
-    System.out.printf("Upgrade of %s: -Dvecraft.seed=%d%n", order, seed);
-    release = Program.command(HEAP, new LastRelease().dist());
-    install(release);
+  private void upgrade(Release from, List<String> order, String returning) throws IOException {
+    release = from;
+    System.out.printf("Upgrade of %s from %s: -Dvecraft.seed=%d%n", order, release, SEED);
+    List<String> released = Program.command(HEAP, release.dist());
+    install(released);
     new ClusterSetup()
         .journals(3)
         .storages(2)
@@ -94,7 +104,7 @@ class UpgradeTest {
         .gateways(2)
         .replicas(2)
         .dataPartitions(2)
-        .program(List.of(release.getFirst(), "@" + installed()))
+        .program(List.of(released.getFirst(), "@" + installed()))
         // A cached answer would hide the storage nodes, and only a checkpoint can be copied.
         .environment(List.of("VECRAFT_MAX_CACHE_BYTES=0", "VECRAFT_CHECKPOINT_INTERVAL_MS=5000"))
         .run(
@@ -102,12 +112,15 @@ class UpgradeTest {
             started -> {
               cluster = started;
               answers = new KeptAnswers(gateways().getFirst(), Optional.empty(), 1);
-              assertThat(UnderClients.run(cluster, new Random(seed), _ -> upgradeEach(order)))
+              assertThat(UnderClients.run(cluster, new Random(SEED), _ -> upgradeEach(order)))
                   .as("requests that clients have given up")
                   .isEmpty();
-              nextLevelWorks();
-              olderProcessCannotJoin(returning);
-              answers.check("at the next feature level", gateways());
+              if (release.hasLowerLevel()) {
+                nextLevelWorks();
+                olderProcessCannotJoin(returning);
+              }
+              replicasAgree();
+              answers.check("at today's feature level", gateways());
             });
   }
 
@@ -131,7 +144,11 @@ class UpgradeTest {
       }
       if (upgraded.size() < order.size()) {
         try (Rest rest = newGateway()) {
-          nextLevelIsRefused(rest, order);
+          if (release.hasLowerLevel()) {
+            nextLevelIsRefused(rest, order);
+          } else {
+            highestLevelWorks(rest);
+          }
         }
       }
     }
@@ -172,7 +189,7 @@ class UpgradeTest {
 
   private void readWithANewOption(Rest rest) throws IOException {
     String path = AT + KeptAnswers.ARTICLES + "/query";
-    if (isUpgraded("query") && isUpgraded("storage")) {
+    if (!release.hasLowerLevel() || (isUpgraded("query") && isUpgraded("storage"))) {
       JsonNode count = send(rest, "POST", AT + KeptAnswers.ARTICLES + "/vectors/count", STRONG);
       assertThat(send(rest, "POST", path, NEW_READ).at("/total/count"))
           .isEqualTo(count.required("count"));
@@ -210,27 +227,34 @@ class UpgradeTest {
   private void nextLevelWorks() {
     try (Rest rest = newGateway()) {
       assertThat(levels(rest)).as("after the upgrade").allMatch(l -> l < FeatureLevels.SPELLINGS);
-      send(rest, "PUT", AT + "next", NEXT_LEVEL);
-      assertThat(levels(rest)).as("after the first use").contains(FeatureLevels.SUPPORTED);
-      assertThat(send(rest, "PUT", AT + "after", WORDS).path("text_revision").asInt()).isEqualTo(2);
-      String record = "{\"vectors\":[{\"id\":\"a\",\"metadata\":{\"text\":\"HTTPError\"}}]}";
-      send(rest, "POST", AT + "next/vectors", record);
-      String search = "{\"text\":\"error\",\"consistency_level\":\"strong\"}";
-      assertThat(send(rest, "POST", AT + "next/search", search).findValuesAsText("id"))
-          .containsExactly("a");
+      highestLevelWorks(rest);
     }
+  }
+
+  private static void highestLevelWorks(Rest rest) {
+    send(rest, "PUT", AT + "next", NEXT_LEVEL);
+    assertThat(levels(rest)).as("after the first use").contains(FeatureLevels.SUPPORTED);
+    assertThat(send(rest, "PUT", AT + "after", WORDS).path("text_revision").asInt()).isEqualTo(2);
+    String record = "{\"vectors\":[{\"id\":\"a\",\"metadata\":{\"text\":\"HTTPError\"}}]}";
+    send(rest, "POST", AT + "next/vectors", record);
+    String search = "{\"text\":\"error\",\"consistency_level\":\"strong\"}";
+    assertThat(send(rest, "POST", AT + "next/search", search).findValuesAsText("id"))
+        .containsExactly("a");
   }
 
   private void olderProcessCannotJoin(String name) throws IOException {
     // A journal node stops at the first raise in its log; the others get the present level.
     int level = name.startsWith("journal") ? FeatureLevels.SPELLINGS : FeatureLevels.SUPPORTED;
-    install(release);
+    install(Program.command(HEAP, release.dist()));
     assertThatThrownBy(() -> restart(name))
         .hasMessageStartingWith(name + " has ended")
         .message()
         .containsAnyOf("is at feature level " + level, "an entry of a kind that is not known here");
     install(Program.command(HEAP));
     restart(name);
+  }
+
+  private void replicasAgree() throws IOException {
     try (Rest rest = newGateway()) {
       for (String collection : List.of(KeptAnswers.ARTICLES, KeptAnswers.CUSTOMERS, "next")) {
         AgreeingReplicas.check(rest, collection, 2);

@@ -1,4 +1,4 @@
-/** What the tests of upgrades share: the last release, and the answers that must outlast it. */
+/** What the tests of upgrades share: the releases, and the answers that must outlast them. */
 @NullMarked
 package io.vecraft.e2e.upgrade;
 

@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.e2e.upgrade.KeptAnswers;
-import io.vecraft.e2e.upgrade.LastRelease;
+import io.vecraft.e2e.upgrade.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The definitions, the operator and a cluster of the last release are upgraded by the steps of
+ * The definitions, the operator and a cluster of a release are upgraded by the steps of
  * docs/kubernetes.md, while clients write and read. Definitions belong to a whole Kubernetes, so
- * this test starts its own.
+ * each test starts its own.
  */
 @Tag("kubernetes")
 @Tag("last_tier")
@@ -39,13 +39,23 @@ class UpgradeTest implements TellWhy.Teller {
   private static final String IMAGE = "vecraft:" + VERSION;
   private static final int SHARD_REPLICAS = 2;
 
-  private final LastRelease release = new LastRelease();
-  private final OneNode node = new OneNode(release.charts(), release.imageArchive());
-
-  UpgradeTest() throws IOException {}
+  private Release release;
+  private OneNode node;
 
   @Test
   void theOperatorAndThenTheImageAreUpgraded() throws Exception {
+    upgrade(Release.last());
+  }
+
+  /** The last release already has every field of today's definitions, and today's level. */
+  @Test
+  void anUpgradeBringsNewFieldsAndTheNextLevel() throws Exception {
+    upgrade(Release.ofLowerLevel());
+  }
+
+  private void upgrade(Release from) throws Exception {
+    release = from;
+    node = new OneNode(release.charts(), release.imageArchive());
     node.client()
         .resourceList(ofRelease(release.charts().resolve("install.yaml")))
         .serverSideApply();
@@ -70,7 +80,7 @@ class UpgradeTest implements TellWhy.Teller {
         .containsEntry("main-etcd-0", ofRelease.get("main-etcd-0"))
         .allSatisfy((pod, start) -> assertThat(start).as(pod).endsWith(", 0 restarts"));
 
-    // Only the new definitions, operator and image know this value, and it needs the next level.
+    // From a lower level, only the new definitions, operator and image know these values.
     assertThat(changeNotes(load, "{\"textRevision\":2}").path("text_revision").asInt())
         .isEqualTo(2);
     assertThat(
@@ -172,6 +182,8 @@ class UpgradeTest implements TellWhy.Teller {
 
   @AfterEach
   void stop() {
-    node.close();
+    if (node != null) {
+      node.close();
+    }
   }
 }

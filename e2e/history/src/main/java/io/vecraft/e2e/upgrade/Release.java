@@ -10,20 +10,53 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The release that {@code e2e/compat/last-release} names. Its sources are taken from the history of
- * the repository into {@code .vecraft/releases}, unless {@code VECRAFT_RELEASE} names a checkout of
- * it. Its own launcher builds it, once.
+ * A released version. Its sources are taken from the history of the repository into {@code
+ * .vecraft/releases/COMMIT}, unless that exists. {@code VECRAFT_RELEASE} may name a checkout of the
+ * last release. Its own launcher builds it, once.
  */
-public final class LastRelease {
+public final class Release {
   private static final String NAME_FILE = "e2e/compat/last-release";
   private static final String VARIABLE = "VECRAFT_RELEASE";
+
+  /** The newest release that lacks a feature level and an option of a read. */
+  private static final String OF_LOWER_LEVEL = "eafcbf78";
 
   private final Path home;
   private final String commit;
   private final Path cache;
 
+  private Release(String commit) throws IOException {
+    this.commit = commit;
+    home = findHome();
+    cache = Files.createDirectories(home.resolve(".vecraft/releases"));
+  }
+
+  /** Returns the release that {@code e2e/compat/last-release} names. */
+  public static Release last() throws IOException {
+    return new Release(lastCommit());
+  }
+
+  /** Returns the newest release whose processes make a cluster refuse some of today's requests. */
+  public static Release ofLowerLevel() throws IOException {
+    return new Release(OF_LOWER_LEVEL);
+  }
+
+  /** Returns whether this is the release of {@link #ofLowerLevel}. */
+  public boolean hasLowerLevel() {
+    return commit.equals(OF_LOWER_LEVEL);
+  }
+
+  @Override
+  public String toString() {
+    return commit;
+  }
+
+  private static String lastCommit() throws IOException {
+    return Files.readString(findHome().resolve(NAME_FILE)).strip();
+  }
+
   /** Finds the repository above the working directory. */
-  public LastRelease() throws IOException {
+  private static Path findHome() throws IOException {
     Path directory = Path.of("").toAbsolutePath();
     while (!Files.exists(directory.resolve(NAME_FILE))) {
       directory = directory.getParent();
@@ -31,9 +64,7 @@ public final class LastRelease {
         throw new IOException("no directory above the working directory has " + NAME_FILE);
       }
     }
-    home = directory;
-    commit = Files.readString(home.resolve(NAME_FILE)).strip();
-    cache = Files.createDirectories(home.resolve(".vecraft/releases"));
+    return directory;
   }
 
   /** Returns the directory of the built program. */
@@ -72,7 +103,7 @@ public final class LastRelease {
 
   private Path checkout() throws IOException {
     String named = System.getenv(VARIABLE);
-    if (named != null) {
+    if (named != null && commit.equals(lastCommit())) {
       Path checkout = home.resolve(named);
       if (!Files.isExecutable(checkout.resolve("vecraft"))) {
         throw new IOException(
@@ -87,8 +118,8 @@ public final class LastRelease {
         run(home, "git", "archive", "--output", archive.toString(), commit);
       } catch (IOException e) {
         throw new IOException(
-            "git does not find the release %s in the history of %s: run 'git fetch --unshallow', or name a checkout of the release in %s"
-                .formatted(commit, home, VARIABLE),
+            "git does not find the release %s in the history of %s: run 'git fetch --unshallow', or put a checkout of the release at %s"
+                .formatted(commit, home, checkout),
             e);
       }
       // An interrupted run must not leave a part of the sources under the final name.
