@@ -94,7 +94,7 @@ def load(file: pathlib.Path) -> list[Answered]:
 
 def _about_data(answer: Any) -> Any:
     if isinstance(answer, list):
-        return [_about_data(item) for item in answer]
+        return [item if isinstance(item, float) else _about_data(item) for item in answer]
     if not isinstance(answer, dict):
         return answer
     kept = {name: _about_data(value) for name, value in answer.items() if name not in VOLATILE}
@@ -110,6 +110,8 @@ def _about_data(answer: Any) -> Any:
 
 def _differences(old: Any, new: Any, where: str = "answer") -> Iterator[str]:
     """Where something of ``old`` is missing or has changed; objects may have more than they had."""
+    if old == new:
+        return
     if isinstance(old, dict) and isinstance(new, dict):
         for name, value in old.items():
             if name in new:
@@ -128,7 +130,7 @@ def _differences(old: Any, new: Any, where: str = "answer") -> Iterator[str]:
     elif None not in (old, new) and (where.endswith((".score", ".distance")) or ".scores." in where):
         if not math.isclose(old, new, rel_tol=SCORE_TOLERANCE, abs_tol=SCORE_TOLERANCE):
             yield f"{where} is {new}, was {old}"
-    elif old != new:
+    else:
         yield f"{where} is {_short(new)}, was {_short(old)}"
 
 

@@ -1,6 +1,8 @@
 """Runs the clients of released versions, unchanged, against today's server, and looks for all names that they had.
 
-    check_api.py PROGRAM [VERSION...]      all versions of api/ by default
+    check_api.py PROGRAM                 the names of all versions, and the clients of the newest
+    check_api.py PROGRAM --older         the clients of the other versions
+    check_api.py PROGRAM VERSION...      the clients of these
 """
 
 from __future__ import annotations
@@ -27,13 +29,14 @@ def check_python(kept: pathlib.Path, program: str, endpoint: str, work: pathlib.
     corrected = kept / "corrected.txt"
     lines = corrected.read_text().splitlines() if corrected.exists() else []
     left_out = [f"--deselect={line.split(' ')[0]}" for line in lines if line and not line.startswith("#")]
-    environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(client / "src"), str(package / "src")])}
+    environment = os.environ | {"PYTHONPATH": os.pathsep.join(map(str, [client / "src", package / "src", HERE / "plugins"]))}
+    # The environment has many plugins, whose imports take longer than most of these tests.
+    environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
     # The package vecraft starts the launcher of the checkout that it is in.
     (work / "vecraft").symlink_to(program)
-    # That environment has the table libraries which the tests import.
-    python = subprocess.check_output([CHECKOUT / "e2e/python-environment"], text=True).strip() + "/python"
     for project, settings in ((client, {"VECRAFT_ENDPOINT": endpoint}), (package, {})):
-        command = [python, "-m", "pytest", "-q", *left_out]
+        command = [sys.executable, "-m", "pytest", "-q", "-p", "with_server", *left_out]
+        command += [f"--basetemp={work / 'tmp'}", *(["-p", "asyncio"] if project == client else [])]
         if project.exists() and subprocess.run(command, cwd=project, env=environment | settings).returncode:
             raise SystemExit(f"{project.relative_to(work)} of {kept.name} fails against this server.")
 
@@ -47,12 +50,19 @@ def check_names(kept: pathlib.Path, now: list[str]) -> None:
 
 def main() -> None:
     program, *versions = sys.argv[1:]
+    released = sorted(path.name for path in (HERE / "api").iterdir())
+    newest = (HERE / "last-release").read_text().strip()
+    if versions == ["--older"]:
+        versions = [version for version in released if version != newest]
     with work_directory() as work:
         server = Server(program, work / "data", "--archive", str(work / "archive"), keys=False)
-        names = surface(CHECKOUT, program, server.endpoint)
-        for version in versions or sorted(path.name for path in (HERE / "api").iterdir()):
+        if not versions:
+            names = surface(CHECKOUT, program, server.endpoint)
+            for version in released:
+                check_names(HERE / "api" / version, names)
+            print(f"The names of {', '.join(released)} exist.")
+        for version in versions or [newest]:
             kept = HERE / "api" / version
-            check_names(kept, names)
             check_python(kept, program, server.endpoint, work / version)
             everything.create(server)
             everything.check_python(work / version / "gateway/clients/python/src", server)

@@ -13,7 +13,9 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterable
+from concurrent.futures import ProcessPoolExecutor
 
+import documents
 from answers import TEN_YEARS_S, Answered, ask_again, ask_all, load
 from everything import gains_text_search
 from features import still_closed
@@ -211,13 +213,27 @@ def _fail(what: str, wrong: list[str]) -> None:
         raise SystemExit("\n  ".join([f"Old data, {what}:", *wrong[:SHOWN], *more]))
 
 
-def main() -> None:
-    program, *versions = sys.argv[1:]
-    for version in versions or sorted(path.name for path in (HERE / "data").iterdir()):
-        began = time.monotonic()
+def check(program: str, version: str) -> None:
+    began, kept = time.monotonic(), HERE / "data" / version
+    try:
         with work_directory() as work:
             OldData(program, version, work).check()
-        print(f"The data of {version} is whole ({time.monotonic() - began:.0f} s).")
+        if (kept / documents.FILES).exists():
+            with work_directory() as work:
+                documents.Documents(program, kept, work).check()
+    except BaseException:
+        print(f"The data of {version} has failed its check.", flush=True)
+        raise
+    print(f"The data of {version} is whole ({time.monotonic() - began:.0f} s).", flush=True)
+
+
+def main() -> None:
+    program, *versions = sys.argv[1:]
+    versions = versions or sorted(path.name for path in (HERE / "data").iterdir())
+    # Two at a time, because half of a check is waiting for splits.
+    with ProcessPoolExecutor(2) as pool:
+        for checked in [pool.submit(check, program, version) for version in versions]:
+            checked.result()
 
 
 if __name__ == "__main__":

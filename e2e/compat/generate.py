@@ -1,11 +1,11 @@
 """Keeps what users of a release have, for the checks of later versions: its data and its clients.
 
-    run generate VERSION CHECKOUT [data|api]      both by default; CHECKOUT has the sources and the launcher of VERSION
+    run generate VERSION CHECKOUT [data|documents|api]      all by default; CHECKOUT has the sources and the launcher of VERSION
 
 data/VERSION has two data directories, of a server that was stopped and of the same one when it was killed later, what it
-answered both times, its archive with a snapshot of both moments, and two imports that were interrupted. api/VERSION has the
-Python packages and the Java client with their tests, and the list of all names. last-release
-names VERSION from then on: the tests of upgrades begin with it.
+answered both times, its archive with a snapshot of both moments, and two imports that were interrupted. It also has the
+database of documents.py. api/VERSION has the Python packages and the Java client with their tests, and the list of all names.
+last-release names VERSION from then on: the tests of upgrades begin with it.
 """
 
 from __future__ import annotations
@@ -22,9 +22,10 @@ import time
 
 import java_client
 from answers import TEN_YEARS_S, Answered, ask_all, save
+from documents import Documents
 from features import Features, await_four_bits
 from imports import interrupt_imports
-from server import Server, work_directory
+from server import WRITTEN_MS, Server, work_directory
 from surface import surface
 from workload import Workload
 
@@ -55,14 +56,17 @@ def generate_data(program: str, kept: pathlib.Path) -> None:
 
     with work_directory() as work:
         data = work / "data"
-        archived = ["--archive", str(work / "archive"), "--archive-window-s", "0"]
+        offset_ms = WRITTEN_MS - time.time_ns() // 1_000_000
+        (work / "clock").write_text(str(offset_ms))
+        options = [*OPTIONS, "--archive", str(work / "archive"), "--archive-window-s", "0"]
+        options += ["--clock-offset-file", str(work / "clock")]
 
-        server = Server(program, data, *OPTIONS, *archived, *CHECKPOINTS_OFTEN)
+        server = Server(program, data, *options, *CHECKPOINTS_OFTEN)
         workload.first(server)
         features.first(server)
         server.stop()
 
-        server = Server(program, data, *OPTIONS, *archived, *CHECKPOINTS_OFTEN, "--max-memory-percent", "10")
+        server = Server(program, data, *options, *CHECKPOINTS_OFTEN, "--max-memory-percent", "10")
         await_four_bits(server, data)
         save(answers(server), kept / "stopped.jsonl.xz")
         server.done("POST", "/v1/snapshots", {"name": "stopped"})
@@ -70,7 +74,7 @@ def generate_data(program: str, kept: pathlib.Path) -> None:
         server.stop()
         shutil.copytree(data, work / "stopped")
 
-        server = Server(program, data, *OPTIONS, *archived, *CHECKPOINTS_NEVER)
+        server = Server(program, data, *options, *CHECKPOINTS_NEVER)
         workload.second(server)
         features.second(server)
         imports = interrupt_imports(program, server, work / "imports")
@@ -80,7 +84,8 @@ def generate_data(program: str, kept: pathlib.Path) -> None:
         server.kill()
         data.rename(work / "killed")
 
-        made = {"millis": time.time_ns() // 1_000_000, "imports": imports, "calls": workload.answered, "level": level}
+        millis = time.time_ns() // 1_000_000 + offset_ms
+        made = {"millis": millis, "imports": imports, "calls": workload.answered, "level": level}
         (work / "made.json").write_text(json.dumps(made))
         with tarfile.open(kept / "data.tar.xz", "w:xz", preset=9) as archive:
             for name in ("made.json", "imports", "stopped", "killed", "archive"):
@@ -105,11 +110,14 @@ def main() -> None:
     program = os.environ.get("VECRAFT", str(checkout / "vecraft"))
     if not (HERE / "api" / version).exists():
         (HERE / "last-release").write_text(version + "\n")
-    for part in only or ["data", "api"]:
-        kept = HERE / part / version
+    for part in only or ["data", "documents", "api"]:
+        kept = HERE / {"data": "data", "documents": "data", "api": "api"}[part] / version
         kept.mkdir(parents=True, exist_ok=True)
         if part == "data":
             generate_data(program, kept)
+        elif part == "documents":
+            with work_directory() as work:
+                Documents(program, kept, work).generate()
         else:
             generate_api(program, kept, version, checkout)
 

@@ -38,7 +38,8 @@ def check(kept: pathlib.Path, program: str, work: pathlib.Path) -> None:
     unpack(kept / "java.tar.xz", work)
     path = _class_path(work)
     sources = [*work.glob("*.java"), *(HERE / "java").rglob("*.java")]
-    subprocess.run([_tool("javac"), "-cp", path, "-d", work / "classes", *sources], check=True)
+    javac = [_tool("javac"), "-J-XX:TieredStopAtLevel=1"]
+    subprocess.run([*javac, "-cp", path, "-d", work / "classes", *sources], check=True)
     junit = "org.junit.platform.console.ConsoleLauncher execute --disable-banner --details=summary"
     options = ["--disable-ansi-colors", "--fail-if-no-tests", "--include-engine", "junit-jupiter"]
     select = ["--select-class", "io.vecraft.program.api.JavaClientTest"]

@@ -19,6 +19,8 @@ from typing import Any
 START_SECONDS = 300
 STOP_SECONDS = 60
 CALL_SECONDS = 120
+# A release writes its data on 1 January 2025, because a restore refuses an archive that is ahead of the machine's clock.
+WRITTEN_MS = 1_735_689_600_000
 
 _started: list[Server] = []
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import importlib
 import inspect
+import json
 import pathlib
 import re
 import subprocess
@@ -15,8 +16,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import yaml
-from google.protobuf import descriptor_pb2
-from grpc_tools import protoc
+from google.protobuf import descriptor_pb2, struct_pb2
 
 import java_client
 
@@ -87,12 +87,18 @@ def grpc(checkout: pathlib.Path) -> Iterator[str]:
     # Those between the processes of a cluster, too: while it is upgraded, both versions run.
     roots = sorted(checkout.glob("*/*/src/main/protobuf"))
     files = [str(file) for root in roots for file in root.rglob("*.proto")]
-    well_known = pathlib.Path(protoc.__file__).with_name("_proto")
-    with tempfile.NamedTemporaryFile() as output:
-        includes = [f"-I{path}" for path in (*roots, well_known)]
-        if protoc.main(["protoc", *includes, f"--descriptor_set_out={output.name}", *files]):
-            raise SystemExit("the .proto files cannot be read")
-        described = descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(output.name).read_bytes())
+    # The build has downloaded this compiler, which comes without the well-known types.
+    tools = checkout.glob("gateway/edge/target/protobuf-maven-plugin/**/protoc-*.exe")
+    protoc = next((tool for tool in tools if not tool.name.startswith("protoc-gen-")), None)
+    if protoc is None:
+        raise SystemExit(f"{checkout}/gateway/edge/target has no protoc: build that checkout first")
+    struct = descriptor_pb2.FileDescriptorProto.FromString(struct_pb2.DESCRIPTOR.serialized_pb)
+    with tempfile.TemporaryDirectory() as directory:
+        well_known, output = pathlib.Path(directory, "in"), pathlib.Path(directory, "out")
+        well_known.write_bytes(descriptor_pb2.FileDescriptorSet(file=[struct]).SerializeToString())
+        options = [f"--descriptor_set_in={well_known}", f"--descriptor_set_out={output}"]
+        subprocess.run([protoc, *(f"-I{root}" for root in roots), *options, *files], check=True)
+        described = descriptor_pb2.FileDescriptorSet.FromString(output.read_bytes())
 
     def message(made: Any, path: str) -> Iterator[str]:
         yield path
@@ -203,7 +209,7 @@ def surface(checkout: pathlib.Path, program: str, endpoint: str) -> list[str]:
             return response.read().decode()
 
     lines = {
-        *rest(yaml.safe_load(read("/openapi.json"))),
+        *rest(json.loads(read("/openapi.json"))),
         *grpc(checkout),
         *commands(program),
         *python(checkout / "gateway/clients/python/src", "vecraft_client", "python "),
