@@ -1,4 +1,4 @@
-# The quick tier answers first and runs on ARM too; the last tier runs at night or on command.
+# The first tier also runs on ARM. Both halves of --all and a soak run at night or on command.
 name: test
 
 on:
@@ -17,35 +17,51 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
-    name: ${{ matrix.tier }} on ${{ matrix.runner }}
+  first:
+    name: the first tier on ${{ matrix.runner }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 180
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {tier: quick, runner: ubuntu-24.04}
-          - {tier: quick, runner: ubuntu-24.04-arm}
-          - tier: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}
-            runner: ubuntu-24.04
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
-      - name: Install etcd and the tools of the fault tests
-        run: sudo apt-get update && sudo apt-get install -y python3-venv etcd-server debootstrap
-      - if: matrix.tier == 'quick'
-        run: ./vecraft test --quick
-      # Root cuts networks, fills disks and makes a Debian without Java.
-      - if: matrix.tier == 'default'
-        run: sudo --preserve-env env "PATH=$PATH" .ci/run
-      - if: matrix.tier == 'all'
-        run: sudo --preserve-env env "PATH=$PATH:$CONDA/condabin" .ci/run --all
+      - run: ./vecraft test
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: suites-${{ matrix.tier }}-${{ matrix.runner }}
+          name: suites on ${{ matrix.runner }}
+          path: target/suites
+
+  complete:
+    name: .ci/run ${{ matrix.tier }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
+          && '["--all local", "--all kubernetes", "--soak 120"]' || '["--ci"]') }}
+    steps:
+      # The tests of upgrades build earlier releases from the history.
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0}
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      # The newest PostgreSQL and MinIO come from conda-forge.
+      - if: matrix.tier != '--ci'
+        uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
+      # Root cuts networks, fills disks and makes a Debian without Java.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run ${{ matrix.tier }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: suites of ${{ matrix.tier }}
           path: target/suites
 
   macos:
