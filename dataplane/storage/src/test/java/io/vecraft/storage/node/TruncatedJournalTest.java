@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * afterwards is made again from what is left, or said to be lost.
  */
 @Tag("ci_tier")
+@Tag("disk")
 class TruncatedJournalTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);
@@ -381,14 +382,11 @@ class TruncatedJournalTest {
       CollectionState later = journal.create("later", 2, 2, Map.of());
       journal.write(later, journal.upsert(later, "a", "{}", TestJournal.always(), 1, 2), "a");
       long now = journal.barrier();
-      // Until all shared replays have been replaced, reads fail with "unavailable". A new shard
-      // that still meets the cut is rebuilt from the other node.
+      // Until all shared replays have been replaced, reads fail with "unavailable".
       Awaitility.await("the shared replays continue")
           .atMost(Duration.ofMinutes(2))
-          .ignoreExceptionsMatching(e ->
-              e instanceof VecraftException v
-                  && (v.code() == ErrorCode.UNAVAILABLE
-                      || v.getMessage().contains("is being rebuilt: partition")))
+          .ignoreExceptionsMatching(
+              e -> e instanceof VecraftException v && v.code() == ErrorCode.UNAVAILABLE)
           .until(
               () ->
                   journal.readers(node, later, now).stream()
