@@ -8,6 +8,7 @@ pytest.register_assert_rewrite("shop")
 
 from needs import postgres_folders  # noqa: E402
 from postgres import Postgres  # noqa: E402
+from service import Service  # noqa: E402
 from shop import Host, Shop  # noqa: E402
 
 
@@ -23,9 +24,21 @@ def postgres(programs):
 
 
 @pytest.fixture(scope="session")
-def server(tmp_path_factory):
+def shared_service():
+    with closing(Service()) as started:
+        yield started
+
+
+@pytest.fixture
+def service(shared_service):
+    shared_service.reset()
+    return shared_service
+
+
+@pytest.fixture(scope="session")
+def server(tmp_path_factory, shared_service):
     with closing(Host(tmp_path_factory.mktemp("shared"))) as host:
-        yield host.start()
+        yield host.start("--embedding-url", shared_service.url)
 
 
 @pytest.fixture

@@ -17,14 +17,18 @@ USER = "nobody" if os.geteuid() == 0 else None
 
 
 class Postgres:
-    def __init__(self, programs, prepared=True):
+    def __init__(self, programs, prepared=True, primary=None):
+        """With a primary, it is a standby of that."""
         self.programs = programs
         self.folder = Path(tempfile.mkdtemp(prefix="vecraft-postgres-"))
         if USER:
             shutil.chown(self.folder, USER)
         self.data = self.folder / "data"
         self.port = free_port()
-        self.run("initdb", "-D", self.data, "-U", "postgres", "-E", "UTF8", "--no-locale", "-N")
+        if primary:
+            self.run("pg_basebackup", "-D", self.data, "-d", primary.url(), "-RNc", "fast")
+        else:
+            self.run("initdb", "-D", self.data, "-U", "postgres", "-E", "UTF8", "--no-locale", "-N")
         with (self.data / "postgresql.conf").open("a") as settings:
             settings.write(f"port = {self.port}\nunix_socket_directories = ''\n")
             if prepared:

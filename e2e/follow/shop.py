@@ -25,7 +25,7 @@ class Host(Program):
 
 
 class Shop:
-    def __init__(self, postgres, server, folder):
+    def __init__(self, postgres, server, folder, options=""):
         self.postgres, self.server, self.folder = postgres, server, folder
         self.name = f"shop{next(_numbers)}"
         self.url = postgres.url(self.name)
@@ -33,7 +33,7 @@ class Shop:
         self.client = VecraftClient(server.endpoint)
         self.followers = []
         with postgres.connect() as sql:
-            sql.execute(f"CREATE DATABASE {self.name}")
+            sql.execute(f"CREATE DATABASE {self.name} {options}")
 
     def connect(self):
         return self.postgres.connect(self.name)
@@ -50,6 +50,20 @@ class Shop:
     def command(self, name, *options, **how):
         source = ["--source", self.url] if name in ("run", "verify", "drop") else []
         return self.server.run("follow", name, self.name, *source, *options, **how)
+
+    def refusal(self, *options, table="t"):
+        return self.command("run", "--table", table, *options, code=2).stderr
+
+    def obey(self, message):
+        for statement in (line for line in message.splitlines() if line.endswith(";")):
+            self.sql(statement)
+
+    def problem(self, words):
+        return until(lambda: words in (now := self.position().get("problem", "")) and now, words)
+
+    def fail_over(self, standby):
+        self.postgres = standby
+        self.sql("SELECT pg_promote()")
 
     def follow(self, *options, table="t", timeout_s=5):
         command = [LAUNCHER, "follow", "run", self.name, "--source", self.url, "--table", table]
@@ -86,8 +100,13 @@ class Shop:
 
     def records(self, as_of=None, tenant=None):
         """By id, at a moment or once the follower has caught up."""
-        body = {"as_of": str(as_of or self.wait()), "limit": 5000}
-        body["include"] = ["metadata", "vector"]
+        return self._scroll({"as_of": str(as_of or self.wait())}, tenant)
+
+    def present(self, tenant=None):
+        return self._scroll({"consistency_level": "strong"}, tenant)
+
+    def _scroll(self, body, tenant):
+        body |= {"limit": 5000, "include": ["metadata", "vector"]}
         headers = {"X-Tenant": tenant} if tenant else {}
         found = {}
         while True:

@@ -16,6 +16,7 @@ from vecraft_client import DeadlineExceededError
 
 from postgres import Postgres
 from program import SEED, TIMEOUT_S, until
+from service import CRASHED, DOWN, EXPIRED, limited
 from shop import Shop, written
 
 ACCOUNTS = 50
@@ -31,58 +32,99 @@ def followed(shop):
 
 
 def transfer(shop, seed, receipts, stop):
-    """Moves money, changes the sign of a key, and inserts a receipt that never changes."""
-    rng = random.Random(seed)
+    """Moves money, changes the sign of a key, and inserts a receipt that never changes.
+
+    Returns the receipts whose commits were confirmed as replicated.
+    """
+    rng, confirmed = random.Random(seed), []
+    lost = psycopg.OperationalError, psycopg.errors.ReadOnlySqlTransaction
     while not stop.wait(0.1):
-        with contextlib.suppress(psycopg.OperationalError), shop.connect() as sql:
+        with contextlib.suppress(*lost), shop.connect() as sql:
             while not stop.wait(0.05):
                 low, high = sorted(rng.sample(range(1, ACCOUNTS + 1), 2))
+                receipt, mode = next(receipts), rng.choice(["on", "off"])
                 sql.execute(f"""
-                    SET synchronous_commit = {rng.choice(["on", "off"])};
+                    SET synchronous_commit = {mode};
                     UPDATE t SET n = n - {high} WHERE id IN ({low}, -{low});
                     UPDATE t SET n = n + {high}, id = -id WHERE id IN ({high}, -{high});
-                    INSERT INTO t VALUES ({next(receipts)}, 0)""")
+                    INSERT INTO t VALUES ({receipt}, 0, 'receipt {receipt}')""")
+                confirmed += [str(receipt)] * (mode == "on")
+    return confirmed
 
 
-def test_transfers_keep_their_sum_while_each_process_is_killed(programs, host):
+def lose_the_primary(shop, standby, threads):
+    """The standby fails first, so no commit may be confirmed that the follower alone has seen."""
+    standby.stop()
+    order = threads.submit(shop.sql, "INSERT INTO orders VALUES (7)")
+    # A reader reports its position every two seconds.
+    time.sleep(4)
+    assert not order.done()
+    shop.postgres.stop(signal.SIGQUIT)
+    shop.problem("PostgreSQL")
+    standby.start()
+    shop.fail_over(standby)
+
+
+def test_transfers_keep_their_sum_and_their_commits_while_everything_fails(programs, host, service):
     rng, stop, receipts = random.Random(SEED), threading.Event(), itertools.count(1000)
+    allowed = "--embedding-url", service.url
     with (
-        closing(Postgres(programs)) as postgres,
-        closing(Shop(postgres, host.start(), host.directory)) as shop,
         ThreadPoolExecutor() as threads,
+        closing(Postgres(programs)) as postgres,
+        closing(Shop(postgres, host.start(*allowed), host.directory)) as shop,
+        closing(Postgres(programs, primary=postgres)) as standby,
     ):
-        followed(shop)
+        postgres.configure(synchronous_standby_names=rng.choice(["*", "ANY 1 (*)"]))
+        shop.url = shop.url.replace("@", f"@127.0.0.1:{standby.port},")
+        shop.sql(f"{TABLE}; ALTER TABLE t ADD text text; CREATE TABLE orders (id int)")
+        shop.follow(*service.options("text"))
+        shop.assert_equal()
         writers = [threads.submit(transfer, shop, rng.random(), receipts, stop) for _ in range(2)]
+        victims = ["follower", "vecraft", "postgres"] * 3 + [EXPIRED, DOWN, CRASHED, limited(1)]
+        rng.shuffle(victims)
+        victims.insert(rng.randrange(7, len(victims)), "primary")
         try:
-            for victim in rng.sample(["follower", "vecraft", "postgres"] * 3, 9):
+            for victim in victims:
                 time.sleep(rng.uniform(0, 2))
                 if victim == "follower":
                     shop.followers[-1].kill()
-                    shop.follow()
+                    shop.follow(*service.options("text"))
                 elif victim == "vecraft":
                     shop.server.kill()
-                    shop.server = host.start()
+                    shop.server = host.start(*allowed)
+                elif victim == "postgres":
+                    shop.postgres.stop(signal.SIGKILL)
+                    shop.postgres.start()
+                elif victim == "primary":
+                    service.fail(None)
+                    shop.wait()
+                    lose_the_primary(shop, standby, threads)
                 else:
-                    postgres.stop(signal.SIGKILL)
-                    postgres.start()
+                    service.fail(victim)
+                    until(lambda: shop.position().get("waiting"), "rows to wait")
+                # No commit of the application hangs.
+                threads.submit(shop.sql, "INSERT INTO orders VALUES (1)").result(TIMEOUT_S)
                 if rng.random() < 0.7:
+                    service.fail(None)
                     shop.wait()
         finally:
             stop.set()
-        for writer in writers:
-            writer.result()
+        service.fail(None)
+        confirmed = {id for writer in writers for id in writer.result(TIMEOUT_S)}
         inserted = [id for id in shop.assert_equal() if int(id) >= 1000]
+        assert confirmed <= set(inserted) and "is refused" not in shop.log()
         positions = shop.client.history(f"{shop.name}-follow", "position")
         assert "as_of" not in positions[-1].metadata, "the history begins with the first scan"
-        moments = {entry.metadata["as_of"] for entry in positions if "as_of" in entry.metadata}
+        moments = {entry.metadata["as_of"]: entry.metadata["timeline"] for entry in positions if "as_of" in entry.metadata}
         print(f"{len(moments)} moments, {len(inserted)} transfers")
         assert len(moments) > 10 and len(inserted) > 50
-        before = set()
+        # A failover loses the commits that did not wait for the standby.
+        before = {"1": set(), "2": set()}
         for moment in sorted(moments, key=int):
             records = shop.records(moment)
             assert sum(record["metadata"]["n"] for record in records.values()) == 100 * ACCOUNTS
-            assert before <= set(records)
-            before = {id for id in records if int(id) >= 1000}
+            assert before[moments[moment]] <= set(records)
+            before[moments[moment]] = {id for id in records if int(id) >= 1000}
         assert {len(shop.client.history(shop.name, id)) for id in inserted} == {1}
 
 
@@ -233,15 +275,4 @@ def test_a_swapped_collection_is_scanned(shop):
     followed(shop)
     shop.server.call("PUT", f"{shop.path}x", {})
     shop.server.run("collection", "swap", shop.name, f"{shop.name}x")
-    shop.assert_equal()
-
-
-def test_an_erased_record_returns_while_its_row_exists(shop):
-    followed(shop)
-    shop.sql("DELETE FROM t WHERE id = 1")
-    shop.wait()
-    erasure = {"collection": shop.name, "ids": ["1", "2"], "reason": "test"}
-    shop.server.call("POST", "/v1/erasures", erasure)
-    assert shop.command("verify", code=1).stdout.split() == ["2"]
-    shop.sql("UPDATE t SET n = n")
     shop.assert_equal()

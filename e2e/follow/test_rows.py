@@ -188,69 +188,42 @@ def test_columns_of_pgvector(server, tmp_path):
     pytest.skip("no PostgreSQL of VECRAFT_POSTGRES has pgvector")
 
 
-@pytest.fixture
-def service():
-    """The URL of an embedding service, the texts that it was sent, and a switch for 401."""
-    texts, revoked = [], threading.Event()
+def test_only_changed_passages_are_embedded_also_while_the_model_changes(service, shop):
+    texts, model, options = service.texts, service.model, service.options("title,body")
+    shop.sql("""
+        CREATE TABLE t (id int PRIMARY KEY, title text, body text, price int);
+        INSERT INTO t VALUES (1, 'red', 'shoes'), (2, NULL, ' ');
+        INSERT INTO t SELECT 3, 'long', string_agg(md5(i::text), E'\n\n')
+        FROM generate_series(1, 900) i""")
+    shop.follow(*options)
+    records = shop.records()
+    assert records["1"]["metadata"]["text"] == "red\nshoes"
+    assert "vector" not in records["2"]
+    assert len(texts) > 20
+    texts.clear()
+    shop.sql("UPDATE t SET price = 1")
+    assert (shop.records()["3"]["metadata"]["price"], texts) == (1, [])
+    shop.sql("UPDATE t SET body = body || '.' WHERE id = 3")
+    shop.wait()
+    assert 1 <= len(texts) <= 2
 
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_POST(self):
-            asked = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            texts.extend(asked["input"])
-            vectors = [[len(text), len(asked["model"])] for text in asked["input"]]
-            data = [{"index": i, "embedding": vector} for i, vector in enumerate(vectors)]
-            body = json.dumps({"data": data}).encode()
-            self.send_response(401 if revoked.is_set() else 200)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
+    service.fail((401, "", {}))
+    shop.sql("UPDATE t SET title = 'blue' WHERE id = 1")
+    until(lambda: "HTTP status 401" in shop.log())
+    assert "is refused" not in shop.log() and shop.client.count(shop.name) == 3
+    service.fail(None)
+    assert shop.records()["1"]["vector"] == [len("blue\nshoes"), 1]
 
-    Handler.protocol_version = "HTTP/1.1"
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as listening:
-        threading.Thread(target=listening.serve_forever).start()
-        yield f"http://127.0.0.1:{listening.server_port}/v1", texts, revoked
-        listening.shutdown()
-
-
-def test_only_changed_passages_are_embedded_also_while_the_model_changes(service, postgres, host):
-    url, texts, revoked = service
-    model = {"provider": "openai", "url": url, "model": "a", "dimension": 2}
-    options = ["--text", "title,body", "--embedding", json.dumps(model)]
-    with closing(Shop(postgres, host.start("--embedding-url", url), host.directory)) as shop:
-        shop.sql("""
-            CREATE TABLE t (id int PRIMARY KEY, title text, body text, price int);
-            INSERT INTO t VALUES (1, 'red', 'shoes'), (2, NULL, ' ');
-            INSERT INTO t SELECT 3, 'long', string_agg(md5(i::text), E'\n\n')
-            FROM generate_series(1, 900) i""")
-        shop.follow(*options)
-        records = shop.records()
-        assert records["1"]["metadata"]["text"] == "red\nshoes"
-        assert "vector" not in records["2"]
-        assert len(texts) > 20
-        texts.clear()
-        shop.sql("UPDATE t SET price = 1")
-        assert (shop.records()["3"]["metadata"]["price"], texts) == (1, [])
-        shop.sql("UPDATE t SET body = body || '.' WHERE id = 3")
-        shop.wait()
-        assert 1 <= len(texts) <= 2
-
-        revoked.set()
-        shop.sql("UPDATE t SET title = 'blue' WHERE id = 1")
-        until(lambda: "HTTP status 401" in shop.log())
-        assert "is refused" not in shop.log() and shop.client.count(shop.name) == 3
-        revoked.clear()
-        assert shop.records()["1"]["vector"] == [len("blue\nshoes"), 1]
-
-        shop.server.call("PATCH", shop.path, {"standby_embedding": model | {"model": "bb"}})
-        shop.sql("UPDATE t SET title = 'green' WHERE id = 1")
-        until(lambda: shop.server.call("GET", shop.path)["standby"]["ready"])
-        shop.server.run("embedding", "switch", shop.name)
-        shop.server.run("embedding", "drop-standby", shop.name)
-        assert shop.records()["1"]["vector"] == [len("green\nshoes"), 2]
-        shop.stop()
-        shop.follow(*options)
-        shop.sql("UPDATE t SET body = 'hat' WHERE id = 2")
-        assert shop.records()["2"]["vector"] == [3, 2]
+    shop.server.call("PATCH", shop.path, {"standby_embedding": model | {"model": "bb"}})
+    shop.sql("UPDATE t SET title = 'green' WHERE id = 1")
+    until(lambda: shop.server.call("GET", shop.path)["standby"]["ready"])
+    shop.server.run("embedding", "switch", shop.name)
+    shop.server.run("embedding", "drop-standby", shop.name)
+    assert shop.records()["1"]["vector"] == [len("green\nshoes"), 2]
+    shop.stop()
+    shop.follow(*options)
+    shop.sql("UPDATE t SET body = 'hat' WHERE id = 2")
+    assert shop.records()["2"]["vector"] == [3, 2]
 
 
 def test_the_options_of_the_example_for_kubernetes(shop):

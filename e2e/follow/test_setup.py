@@ -9,15 +9,6 @@ from program import until
 from shop import Shop
 
 
-def refusal(shop, *options, table="t"):
-    return shop.command("run", "--table", table, *options, code=2).stderr
-
-
-def obey(shop, message):
-    for statement in (line for line in message.splitlines() if line.endswith(";")):
-        shop.sql(statement)
-
-
 def test_the_printed_sql_is_all_that_a_new_server_lacks(programs, server, tmp_path):
     with closing(Postgres(programs, False)) as own, closing(Shop(own, server, tmp_path)) as shop:
         shop.sql("""
@@ -25,11 +16,11 @@ def test_the_printed_sql_is_all_that_a_new_server_lacks(programs, server, tmp_pa
             ALTER TABLE s.t REPLICA IDENTITY NOTHING, ENABLE ROW LEVEL SECURITY;
             INSERT INTO s.t VALUES (1, 'a'), (2, 'a')""")
         shop.url = own.url(shop.name, "app")
-        message = refusal(shop, "--tenant-column", "org", table="s.t")
+        message = shop.refusal("--tenant-column", "org", table="s.t")
         assert "max_slot_wal_keep_size" in message
         assert server.http.get(shop.path).status_code == 404
         shop.sql("UPDATE s.t SET org = org")
-        obey(shop, message)
+        shop.obey(message)
         own.stop()
         own.start()
         shop.follow("--tenant-column", "ORG", table="S.T")
@@ -42,7 +33,7 @@ def test_the_printed_sql_is_all_that_a_new_server_lacks(programs, server, tmp_pa
         assert set(shop.records(tenant="a")) == {"2"}
         assert "another follower reads" in shop.command("drop", code=1).stderr
         shop.stop()
-        obey(shop, shop.command("drop", code=1).stderr)
+        shop.obey(shop.command("drop", code=1).stderr)
         shop.command("drop")
 
 
@@ -51,7 +42,7 @@ def test_a_full_identity_with_a_generated_column_breaks_no_update(shop):
         CREATE TABLE t (id int PRIMARY KEY, n int, twice int GENERATED ALWAYS AS (2 * n) STORED);
         ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1, 1)""")
     if int(shop.sql("SHOW server_version_num")[0][0]) >= 180000:
-        obey(shop, refusal(shop))
+        shop.obey(shop.refusal())
     shop.follow()
     shop.wait()
     shop.sql("UPDATE t SET n = 2")
@@ -60,18 +51,18 @@ def test_a_full_identity_with_a_generated_column_breaks_no_update(shop):
 
 def test_mistakes_are_named(shop):
     shop.sql("CREATE TABLE t (id int, day date, text text)")
-    assert "no table nothing" in refusal(shop, table="nothing")
-    assert "no primary key" in refusal(shop)
+    assert "no table nothing" in shop.refusal(table="nothing")
+    assert "no primary key" in shop.refusal()
     shop.sql("ALTER TABLE t ADD PRIMARY KEY (id)")
-    assert "but id, day, text" in refusal(shop, "--text", "body")
-    assert "would replace the column" in refusal(shop, "--text", "day")
-    assert "--where: " in refusal(shop, "--where", "price > 1")
+    assert "but id, day, text" in shop.refusal("--text", "body")
+    assert "would replace the column" in shop.refusal("--text", "day")
+    assert "--where: " in shop.refusal("--where", "price > 1")
     partial = "FOR TABLE t WHERE (id > 1) WITH (publish = 'insert')"
     shop.sql(f"CREATE PUBLICATION vecraft_{shop.name} {partial}")
-    obey(shop, refusal(shop))
+    shop.obey(shop.refusal())
     shop.server.call("PUT", shop.path, {})
     shop.client.upsert(shop.name, [{"id": "mine", "metadata": {"a": 1}}])
-    assert "is not empty" in refusal(shop)
+    assert "is not empty" in shop.refusal()
     assert shop.slot("count(*)") == 0
     shop.command("rescan")
     shop.follow()
@@ -85,11 +76,25 @@ def test_another_postgres_is_followed_only_after_rescan(shop, private_shop):
     shop.wait()
     shop.stop()
     shop.url = private_shop.url
-    assert "another PostgreSQL" in refusal(shop)
+    assert "another PostgreSQL" in shop.refusal()
     shop.command("rescan")
     shop.follow()
     until(lambda: shop.position()["state"] == "following")
     assert set(shop.records(shop.position()["as_of"])) == {private_shop.name}
+
+
+def test_connection_strings_of_psql_work_or_the_part_that_does_not_is_named(shop):
+    shop.sql("CREATE TABLE t (id int)")
+    port, plain = shop.postgres.port, shop.url
+    for url, answer in {
+        f"postgres://?host=127.0.0.1&port={port}&dbname={shop.name}&user=postgres&keepalives=1"
+        "&target_session_attrs=read-write&gssencmode=disable": "no primary key",
+        f"host = 127.0.0.1 port={port} user=postgres dbname='{shop.name}'": "no primary key",
+        f"{plain}?sslcrl=a": "the parameter sslcrl is not supported",
+        "postgresql://%2Fno%2Fwhere/shop": "Unix socket",
+    }.items():
+        shop.url = url
+        assert answer in shop.refusal()
 
 
 def test_tls_is_as_the_url_says_and_the_password_shows_nowhere(private_shop, tmp_path):
@@ -106,7 +111,7 @@ def test_tls_is_as_the_url_says_and_the_password_shows_nowhere(private_shop, tmp
     shop.sql(f"CREATE ROLE app LOGIN SUPERUSER PASSWORD '{password}'")
     shop.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
     shop.url = shop.postgres.url(shop.name, "app:s3cr3t")
-    shown = refusal(shop)
+    shown = shop.refusal()
     assert "--password-file" in shown
     plain = shop.postgres.url(shop.name, "app")
     shop.url = f"{plain}?sslmode=require&sslrootcert={data}/other.crt"

@@ -52,7 +52,7 @@ class Checkout:
         for name, text in SOURCES.items():
             self.write(name, text)
             (home / name).chmod(0o755)
-        needs = ("ETCD", "MINIO", "CURL", "CHROMIUM", "NPM")
+        needs = ("ETCD", "MINIO", "CURL", "CHROMIUM", "NPM", "PGBOUNCER")
         self.environment = {f"VECRAFT_{need}": "true" for need in needs} | {
             "PATH": f"{home}/target/bin:{os.environ['PATH']}",
             "VECRAFT_POSTGRES": f"{home}/target/bin",

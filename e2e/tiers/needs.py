@@ -18,6 +18,7 @@ class Need(enum.Enum):
     CURL = "curl is not installed"
     CHROMIUM = "there is no Chromium (install it, or name it or Chrome in VECRAFT_CHROMIUM)"
     NPM = "npm is not installed"
+    PGBOUNCER = "there is no PgBouncer (install it, or name the program in VECRAFT_PGBOUNCER)"
     POSTGRES = "there is no PostgreSQL (install it, or name its folder bin in VECRAFT_POSTGRES)"
 
     def is_met(self) -> bool:

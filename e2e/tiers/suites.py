@@ -85,7 +85,7 @@ FROM_OUTSIDE = (
     Suite("error-prone", Tier.CI),
     Suite("launcher", Tier.CI, in_memory=True),
     Suite("console", Tier.CI, (Need.CHROMIUM, Need.NPM), in_memory=True),
-    Suite("follow", Tier.CI, (Need.POSTGRES,), in_memory=True),
+    Suite("follow", Tier.CI, (Need.POSTGRES, Need.PGBOUNCER), in_memory=True),
     Suite("examples", Tier.CI, (Need.CURL,), in_memory=True),
     Suite("compat", Tier.CI, in_memory=True),
     Suite("kubernetes", Tier.CI, (Need.ENGINE,), Lane.CLUSTER),
@@ -115,6 +115,8 @@ def named(name: str, tier: Tier) -> list[Suite]:
 def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
     if suite.target == "kubernetes" and tier >= Tier.ALL:
         return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CHROMIUM))
+    if suite.target == "launcher" and tier is Tier.ALL:
+        return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CURL))
     return suite
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Mapping
+from datetime import datetime
 from typing import Any
 
 from ._warn import warn
@@ -28,15 +29,30 @@ class LsnWait:
         self._collection = collection
         self._wanted = _number(lsn)
         self._end = time.monotonic() + timeout
+        self._first_update = ""
 
     def reached(self, position: Mapping[str, Any]) -> bool:
         name = self._collection
-        if "lsn" in position and _number(position["lsn"]) >= self._wanted:
+        state = position.get("state", "none")
+        if state != "stopped" and self._is_silent(position):
+            state = "silent"
+        # Only a running follower notices a failover, after which LSNs mean other commits.
+        runs = state not in ("stopped", "silent")
+        if runs and "lsn" in position and _number(position["lsn"]) >= self._wanted:
             if refused := position.get("refused"):
                 warn(f"rows that {name} has refused: {refused}; vecraft follow status lists them")
             return True
         if time.monotonic() >= self._end:
-            state = position.get("problem", position.get("state", "none"))
+            state = position.get("problem", state)
             message = f"{name} has not reached the LSN in time; its follower: {state}"
             raise DeadlineExceededError(message, code="timeout")
         return False
+
+    def _is_silent(self, position: Mapping[str, Any]) -> bool:
+        """If this machine's clock differs, the next heartbeat shows that the follower runs."""
+        if "valid_s" not in position:
+            return False
+        updated: str = position["updated"]
+        self._first_update = self._first_update or updated
+        age = time.time() - datetime.fromisoformat(updated[:19] + "+00:00").timestamp()
+        return updated == self._first_update and abs(age) >= float(position["valid_s"])

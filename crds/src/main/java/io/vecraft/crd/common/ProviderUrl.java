@@ -10,12 +10,12 @@ public final class ProviderUrl {
    * refuse, and {@code $}, with which Kubernetes starts a variable in an argument.
    */
   public static final String RULE =
-      "u.matches(r'^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[A-Za-z0-9._~:@+=,-]+)*/?$') &&"
+      "u.matches(r'^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[A-Za-z0-9._~:@+=,-]+)*/?([?]api-version=[A-Za-z0-9.-]+)?$') &&"
           + " !u.contains('..')";
 
   /** Description of {@link #RULE} for error messages. */
   public static final String WORDS =
-      "http:// or https://, a host, and where needed a port and a path, without user, query,"
+      "http:// or https://, a host, and where needed a port, a path and ?api-version=VERSION, without user,"
           + " fragment, '%', '..' or '//'";
 
   private ProviderUrl() {}

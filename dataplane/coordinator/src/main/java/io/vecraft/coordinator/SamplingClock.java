@@ -1,9 +1,11 @@
 package io.vecraft.coordinator;
 
 import io.vecraft.journal.clock.ClockReading;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +17,10 @@ import java.util.function.Supplier;
 public final class SamplingClock implements StampClock {
   private final StampClock clock;
   private final FreshnessSamples samples = new FreshnessSamples();
+  private volatile Reading last = new Reading(0, System.nanoTime());
+
+  /** A stamp, and the {@link System#nanoTime} at which it arrived. */
+  private record Reading(long stamp, long nanos) {}
 
   public SamplingClock(StampClock clock) {
     this.clock = clock;
@@ -34,14 +40,27 @@ public final class SamplingClock implements StampClock {
     long before = System.nanoTime();
     CompletableFuture<Long> answer = round.get();
     if (answer.isDone() && !answer.isCompletedExceptionally()) {
-      samples.add(before, answer.join());
+      note(before, answer.join());
       return answer;
     }
     return answer.whenComplete((stamp, failure) -> {
       if (failure == null) {
-        samples.add(before, stamp);
+        note(before, stamp);
       }
     });
+  }
+
+  private void note(long before, long stamp) {
+    samples.add(before, stamp);
+    last = new Reading(stamp, System.nanoTime());
+  }
+
+  /** The cluster's time by its last answer. It advances while no process asks or writes. */
+  public long estimatedMillis() {
+    Reading known = last;
+    return Math.max(
+        Stamp.millis(latest()),
+        Stamp.millis(known.stamp) + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - known.nanos));
   }
 
   @Override

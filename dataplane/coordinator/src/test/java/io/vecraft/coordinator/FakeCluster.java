@@ -110,6 +110,16 @@ public final class FakeCluster {
     return stamp;
   }
 
+  /** Begins an erasure that no replica has seen yet; returns the timestamp. */
+  public long erase(String name, String id) {
+    long stamp = Stamp.atLeast(acknowledged(), Partitions.SYSTEM);
+    adopted.accumulateAndGet(stamp, Math::max);
+    Record.Builder record = Record.newBuilder().setStamp(stamp).setOffset(++systemOffset);
+    record.addOperationsBuilder().getEraseBuilder().setId(id).addIds(id).setCollectionId(catalog.requireCollection(name).getId());
+    catalog = catalog.apply(record.build());
+    return stamp;
+  }
+
   /** Makes a collection with a replica of each shard on every node. */
   public void collection(String name, int dimension, int shards, String metric) {
     long stamp = Stamp.atLeast(acknowledged(), Partitions.SYSTEM);

@@ -16,7 +16,7 @@ final class RpcErrors implements Dialect {
         .number("code", status < 500 ? Envelope.INVALID_REQUEST : Envelope.INTERNAL_ERROR);
     out.text("message", e.field().map(field -> field + ": ").orElse("") + e.reason());
     out.object("data").text("code", e.code().code()).text("request_id", requestId);
-    return Answer.error(status, out.endObject().endObject().endObject());
+    return Answer.error(status, out.endObject().endObject().endObject(), e.retryAfterS());
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.StorageNodeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,9 @@ final class ReadPlanner implements AutoCloseable {
 
   /** The largest stamp of a barrier whose catalog this process has taken. */
   private final AtomicLong barrierStamp = new AtomicLong(-1);
+
+  /** The newest erasure that a storage node has reported, also one that has gone since. */
+  private final AtomicLong reportedErasure = new AtomicLong();
 
   ReadPlanner(ClusterAccess cluster) {
     this.cluster = cluster;
@@ -101,7 +105,7 @@ final class ReadPlanner implements AutoCloseable {
     requireExisted(collection, options);
     List<ShardId> shards = shards(collection, narrowed(wanted, options));
     List<Target> targets = new ArrayList<>(shards.size());
-    long floor = floor(collection, options);
+    long floor = Math.max(floor(collection, options), unknownErasure(catalog));
     long enough = floor;
     if (bounded(options)) {
       enough = Math.max(floor, cluster.clock().samples().freshEnough(boundNanos(options), now));
@@ -164,6 +168,23 @@ final class ReadPlanner implements AutoCloseable {
     return options.allowPartial()
         && !exactly(options)
         && targets.stream().anyMatch(target -> target.reader().currentFrom() == Long.MAX_VALUE);
+  }
+
+  /**
+   * The stamp of an erasure that the catalog lacks, as when this process has lost the journal; else
+   * 0. It may concern any collection, so no replica that is behind it may answer.
+   */
+  private long unknownErasure(Catalog catalog) {
+    if (cluster.startStamp() != 0) {
+      return 0;
+    }
+    for (StorageNodeView node : cluster.replicas().nodes()) {
+      if (node.erasureStamp() > reportedErasure.get()) {
+        reportedErasure.accumulateAndGet(node.erasureStamp(), Math::max);
+      }
+    }
+    long reported = reportedErasure.get();
+    return reported > catalog.stamp() ? reported : 0;
   }
 
   private static boolean needsFit(ReadOptions options, ShardChoice wanted) {

@@ -170,8 +170,8 @@ public final class Eraser {
             .toList());
   }
 
-  /** As {@link ErasurePlace#outside}. */
-  public List<String> outside() {
-    return places.outside();
+  /** The copies that an erasure does not reach, each as a phrase. */
+  public List<String> outside(Erase erase) {
+    return new ErasureRemains(cluster, log).of(erase);
   }
 }

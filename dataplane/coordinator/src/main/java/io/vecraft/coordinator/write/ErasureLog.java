@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * What erasures need of SYSTEM and the catalog has forgotten. SYSTEM is never cut, and every call
@@ -43,6 +42,7 @@ final class ErasureLog {
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private final CollectionHistory collections = new CollectionHistory();
   private final NavigableSet<Long> dropped = new TreeSet<>();
+  private final Set<Long> erased = new HashSet<>();
   private final Set<String> nodes = new TreeSet<>();
   private final Set<String> leaving = new HashSet<>();
   private long next = 1;
@@ -53,6 +53,9 @@ final class ErasureLog {
    * @param digest of its request
    */
   record Entry(ErasureStatus status, long offset, ByteString digest, Reports reports) {}
+
+  /** A collection with its present or last name. */
+  record Namesake(long id, String name, boolean dropped) {}
 
   /** How often an erasure was reported, when last, and when its cleaning began. */
   record Reports(int count, long lastStamp, long cleaningStamp) {}
@@ -89,16 +92,27 @@ final class ErasureLog {
   /** The dropped collections that had a name last and are not erased, the newest first. */
   synchronized List<Long> dropped(String name) {
     readOn();
-    Set<Long> erased =
-        entries.values().stream()
-            .map(entry -> entry.status().erase())
-            .filter(erase -> erase.getScope() == EraseScope.ERASE_COLLECTION)
-            .map(Erase::getCollectionId)
-            .collect(Collectors.toSet());
     return dropped.descendingSet().stream()
         .filter(id ->
             !erased.contains(id) && collections.name(id, Stamp.INFINITY).equals(Optional.of(name)))
         .toList();
+  }
+
+  /**
+   * The collections that share a name with that of an erasure, are older than the erasure, and are
+   * not erased as a whole. It does not read on.
+   */
+  synchronized List<Namesake> namesakes(Erase erase) {
+    long stamp = erase.getUpTo() == 0 ? Stamp.INFINITY : erase.getUpTo();
+    return collections.namesakes(erase.getCollectionId()).stream()
+        .filter(id -> !erased.contains(id) && collections.name(id, stamp).isPresent())
+        .map(this::namesake)
+        .toList();
+  }
+
+  private Namesake namesake(long id) {
+    return new Namesake(
+        id, collections.name(id, Stamp.INFINITY).orElseThrow(), dropped.contains(id));
   }
 
   /** The storage nodes that have had a replica, and were not drained since. */
@@ -132,7 +146,13 @@ final class ErasureLog {
   private void add(Record record, Operation operation) {
     long stamp = record.getStamp();
     switch (operation.getKindCase()) {
-      case ERASE -> entries.put(operation.getErase().getId(), begun(record, operation.getErase()));
+      case ERASE -> {
+        Erase erase = operation.getErase();
+        entries.put(erase.getId(), begun(record, erase));
+        if (erase.getScope() == EraseScope.ERASE_COLLECTION) {
+          erased.add(erase.getCollectionId());
+        }
+      }
       case REPORT_ERASURE ->
           changePending(
               operation.getReportErasure().getId(),

@@ -90,8 +90,4 @@ final class ErasurePlaces {
     }
     return byErasure;
   }
-
-  List<String> outside() {
-    return places.stream().flatMap(place -> place.outside().stream()).toList();
-  }
 }

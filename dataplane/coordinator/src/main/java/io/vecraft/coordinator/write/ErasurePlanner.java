@@ -97,6 +97,7 @@ final class ErasurePlanner {
                 "dropped collections of this name may have the same contents, and are not covered: erase each by its collection_id, "
                     + some(others)));
       }
+      warnings.addAll(new ErasureRemains(cluster, log).warnings(erase.build()));
       if (erase.getIdsCount() > IDS_MAX || erase.build().getSerializedSize() > BYTES_MAX) {
         throw new VecraftException(
             ErrorCode.LIMIT_EXCEEDED,

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import com.google.common.collect.Lists;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
@@ -27,6 +28,8 @@ import java.util.stream.Collectors;
  */
 final class ErasureSweeper {
 
+  private static final int NOTICES_PER_RECORD = 20;
+
   private final ClusterAccess cluster;
   private final Appender appender;
   private final ShardAnnouncer announcer;
@@ -42,6 +45,7 @@ final class ErasureSweeper {
   void sweep(Erase erase, Deadline deadline) {
     long id = erase.getCollectionId();
     Optional<CollectionState> collection = cluster.catalogs().refresh().collection(id);
+    notifyFollowers(erase, deadline);
     while (collection.isPresent()) {
       if (erase.getScope() == EraseScope.ERASE_COLLECTION) {
         Operation drop =
@@ -57,6 +61,26 @@ final class ErasureSweeper {
     }
     // Without its fences a dropped collection could get further writes after the journal is cut.
     announcer.fence(context(deadline), id, cluster.catalogs().current().partitions().data());
+  }
+
+  private void notifyFollowers(Erase erase, Deadline deadline) {
+    for (CollectionState state : FollowerNotices.states(cluster.catalogs().current(), erase)) {
+      if (FollowerNotices.isFollower(cluster, state, erase, deadline)) {
+        List<WriteItem.Upsert> notices = FollowerNotices.of(erase);
+        for (List<WriteItem.Upsert> step : Lists.partition(notices, notices.size() - 1)) {
+          step.stream()
+              .collect(
+                  Collectors.groupingBy(
+                      item -> ShardHash.placementOf(state, item.id()).getPartition(),
+                      Collectors.mapping(
+                          item -> Operations.of(state, Optional.empty(), item),
+                          Collectors.toList())))
+              .forEach((partition, all) ->
+                  Lists.partition(all, NOTICES_PER_RECORD)
+                      .forEach(some -> append(partition, some, deadline).orThrow()));
+        }
+      }
+    }
   }
 
   /** Returns whether there was anything to delete. */

@@ -4,7 +4,6 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataJson;
-import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Expiry;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,7 +20,7 @@ final class ExpiryField {
 
   /** The present as far as this process knows it without asking the clock group. */
   static Instant now(ClusterAccess cluster) {
-    long millis = Math.max(System.currentTimeMillis(), Stamp.millis(cluster.clock().latest()));
+    long millis = Math.max(System.currentTimeMillis(), cluster.clock().estimatedMillis());
     return Instant.ofEpochMilli(millis);
   }
 

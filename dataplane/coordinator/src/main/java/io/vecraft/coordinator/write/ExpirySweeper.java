@@ -2,6 +2,7 @@ package io.vecraft.coordinator.write;
 
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Barriers;
@@ -35,9 +36,8 @@ import org.slf4j.LoggerFactory;
  * Deletes the records that have expired. Each round does this for every shard with an expiry:
  *
  * <ol>
- *   <li>A replica is asked whether anything is due, without the clock group or the journal. While
- *       the shard does not change, the question reaches further ahead each time, and is not
- *       repeated until then.
+ *   <li>A replica is asked whether anything is due, without the journal. While the shard does not
+ *       change, the question reaches further ahead each time, and is not repeated until then.
  *   <li>A barrier gives a timestamp S of the cluster's clock. Up to {@value #STEP} records whose
  *       time is before S are read at S, so none is deleted early, whatever this machine's clock
  *       shows.
@@ -58,6 +58,7 @@ public final class ExpirySweeper implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration AHEAD_MAX = Duration.ofHours(1);
   private static final long LOOK_MILLIS = 2_000;
+  private static final long READING_MILLIS = 60_000;
   private static final long STEP_MILLIS = 10_000;
 
   private final ClusterAccess cluster;
@@ -69,6 +70,7 @@ public final class ExpirySweeper implements AutoCloseable {
   private final AtomicLong failures = new AtomicLong();
   private volatile boolean closed;
   private Map<ShardId, Watch> watches = Map.of();
+  private Deadline nextReading = Deadline.afterMillis(0);
 
   /** What is known of one shard under one definition. */
   private static final class Watch {
@@ -180,6 +182,11 @@ public final class ExpirySweeper implements AutoCloseable {
       return false;
     }
     ShardReader reader = replica.get().within(Deadline.afterMillis(LOOK_MILLIS));
+    if (nextReading.passed()) {
+      // This machine's clock may be late, and an idle gateway hears no other.
+      Waits.await(cluster.clock().ask(), Deadline.afterMillis(LOOK_MILLIS), "the clock");
+      nextReading = Deadline.afterMillis(READING_MILLIS);
+    }
     Instant now = ExpiryField.now(cluster);
     long operations = reader.operationsApplied(asOf);
     if (operations != watch.operations) {

@@ -301,6 +301,20 @@ class ReadModesTest {
   }
 
   @Test
+  void noReplicaAnswersFromBeforeAnErasureThatOnlyAnotherNodeHasReported() {
+    cluster.write("docs", "x", 1, 1);
+    assertThat(ids(search(at(ConsistencyLevel.STRONG)))).containsExactly("x");
+    var before = cluster.catalog;
+    cluster.staleCatalog = Optional.of(before);
+    cluster.erase("docs", "x");
+    cluster.unavailable.addAll(cluster.closed.keySet());
+    assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL))).isInstanceOf(VecraftException.class);
+    // The node that knew of it has gone.
+    cluster.catalog = before;
+    assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL))).isInstanceOf(VecraftException.class);
+  }
+
+  @Test
   void nearestOfAllShardsComeFirst() {
     for (int i = 0; i < 40; i++) {
       cluster.write("docs", "r" + i, i, i);

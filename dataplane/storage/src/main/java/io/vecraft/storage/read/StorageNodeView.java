@@ -47,6 +47,11 @@ public interface StorageNodeView {
     return catalog().stamp();
   }
 
+  /** The same for the stamp of the newest erasure in that catalog; 0 if there is none. */
+  default long erasureStamp() {
+    return catalog().cluster().getErasureStamp();
+  }
+
   /**
    * Waits until {@link #catalog()} holds every SYSTEM record up to {@code stamp} and the node's
    * replicas of all its collections can be found by {@link #reader}. Does not ask the journal to

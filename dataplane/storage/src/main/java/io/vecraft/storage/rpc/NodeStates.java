@@ -287,6 +287,7 @@ final class NodeStates {
         .setStartId(startId)
         .setVersion(version)
         .setCatalogStamp(catalogStamp)
+        .setErasureStamp(node.erasureStamp())
         .addAllResources(WireResources.toWire(node.resources()));
   }
 }

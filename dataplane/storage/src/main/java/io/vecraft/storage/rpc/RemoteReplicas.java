@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -20,6 +21,7 @@ import java.util.function.Function;
 final class RemoteReplicas {
   private final Function<RemoteReplica, RemoteShardReader> readerOf;
   private volatile View view = new View(0, 0, 0, ImmutableMap.of(), false); // changed under this
+  private final AtomicLong erasureStamp = new AtomicLong();
 
   /**
    * @param readerOf makes the reader of a replica
@@ -41,6 +43,10 @@ final class RemoteReplicas {
 
   long catalogStamp() {
     return view.catalogStamp;
+  }
+
+  long erasureStamp() {
+    return erasureStamp.get();
   }
 
   Optional<ShardReader> reader(ShardId shard) {
@@ -112,6 +118,8 @@ final class RemoteReplicas {
 
   private ImmutableMap<ShardId, RemoteShardReader> changed(
       ImmutableMap<ShardId, RemoteShardReader> before, WatchResponse state) {
+    // First, so that no reader sees a frontier beyond an erasure that is not noted.
+    erasureStamp.accumulateAndGet(state.getErasureStamp(), Math::max);
     Map<ShardId, RemoteShardReader> next =
         state.getFull() ? new HashMap<>() : new HashMap<>(before);
     for (ShardRef removed : state.getRemovedList()) {

@@ -175,6 +175,11 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
     return replicas.catalogStamp();
   }
 
+  @Override
+  public long erasureStamp() {
+    return replicas.erasureStamp();
+  }
+
   private static Catalog restored(CatalogResponse answer) {
     var collections = new ArrayList<CollectionState>(answer.getCollectionsCount());
     try {

@@ -236,7 +236,7 @@ final class FollowCommand implements Runnable {
           "Show the position and refused rows. Ends with 1 if the follower is stopped, has a problem, or rows are refused.")
   static final class Status extends OfCollection {
     @Override
-    protected int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) throws InterruptedException {
       ObjectNode status = new FollowedCollection(api, collection).status();
       if (connection.json) {
         out.json(status);
@@ -247,6 +247,8 @@ final class FollowCommand implements Runnable {
                 "state",
                 "progress",
                 "problem",
+                "warning",
+                "waiting",
                 "lsn",
                 "as_of",
                 "updated",
@@ -357,8 +359,12 @@ final class FollowCommand implements Runnable {
   static final class Drop extends WithSlot {
     @Override
     protected int run(RestClient api, Output out) throws IOException, SQLException {
-      new FollowedCollection(api, collection).drop(source(), slot.map(Slot::new));
-      done(out, "The slot, the publication and the state are removed. The records stay.");
+      boolean stays = new FollowedCollection(api, collection).drop(source(), slot.map(Slot::new));
+      done(
+          out,
+          stays
+              ? "The slot and the state are removed. The records stay, and so does the publication, which is not the follower's alone."
+              : "The slot, the publication and the state are removed. The records stay.");
       return ExitCodes.OK;
     }
   }

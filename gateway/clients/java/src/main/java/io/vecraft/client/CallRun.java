@@ -295,7 +295,7 @@ final class CallRun<T> {
         atLeast = Duration.ZERO;
       }
       if (!RetryPolicy.mayPass(failure.code()) || !repeats(atLeast)) {
-        result.completeExceptionally(failure.exception());
+        result.completeExceptionally(failure.exception().withRetryAfter(atLeast));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ final class LsnWait {
   private final String collection;
   private final long wanted;
   private final long end;
+  private @Nullable Object firstUpdate;
 
   LsnWait(
       AsyncOperations calls,
@@ -65,7 +67,9 @@ final class LsnWait {
   }
 
   private void decide(Map<String, @Nullable Object> position) {
-    if (position.get("lsn") instanceof String lsn
+    boolean isCurrent = isCurrent(position);
+    if (isCurrent
+        && position.get("lsn") instanceof String lsn
         && Long.compareUnsigned(parse(lsn), wanted) >= 0) {
       if (position.get("refused") instanceof Long refused && refused > 0) {
         warnings.accept(
@@ -82,9 +86,34 @@ final class LsnWait {
           "%s has not reached the LSN in time; its follower: %s"
               .formatted(
                   collection,
-                  position.getOrDefault("problem", position.getOrDefault("state", "none"))));
+                  position.getOrDefault(
+                      "problem",
+                      isCurrent || isStopped(position)
+                          ? position.getOrDefault("state", "none")
+                          : "silent")));
     } else if (!result.isDone()) {
       LATER.execute(this::poll);
     }
+  }
+
+  /**
+   * Only a running follower notices a failover, after which LSNs mean other commits. If this
+   * machine's clock differs, the next heartbeat shows that it runs.
+   */
+  private boolean isCurrent(Map<String, @Nullable Object> position) {
+    if (isStopped(position)) {
+      return false;
+    }
+    if (!(position.get("valid_s") instanceof Long seconds)
+        || !(position.get("updated") instanceof String updated)) {
+      return true;
+    }
+    firstUpdate = firstUpdate == null ? updated : firstUpdate;
+    return !updated.equals(firstUpdate)
+        || Duration.between(Instant.parse(updated), Instant.now()).abs().toSeconds() < seconds;
+  }
+
+  private static boolean isStopped(Map<String, @Nullable Object> position) {
+    return "stopped".equals(position.get("state"));
   }
 }

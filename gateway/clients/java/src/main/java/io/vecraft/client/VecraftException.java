@@ -1,5 +1,6 @@
 package io.vecraft.client;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ public class VecraftException extends RuntimeException {
   private final String reason;
   private final String field;
   private final String requestId;
+  private Duration retryAfter = Duration.ZERO;
 
   VecraftException(Failure failure) {
     super(failure.text(), failure.cause());
@@ -50,5 +52,18 @@ public class VecraftException extends RuntimeException {
    */
   public Optional<String> requestId() {
     return requestId.isEmpty() ? Optional.empty() : Optional.of(requestId);
+  }
+
+  /**
+   * How long the server has asked to wait before the call is repeated. It is zero if the server has
+   * named no pause, or if the call has made progress.
+   */
+  public Duration retryAfter() {
+    return retryAfter;
+  }
+
+  VecraftException withRetryAfter(Duration pause) {
+    retryAfter = pause;
+    return this;
   }
 }

@@ -78,7 +78,7 @@ public final class ErasureService {
         erase,
         ids,
         archive.describe(call.deadline()).getConfigured(),
-        outside(),
+        outside(erase),
         call.warnings().all());
   }
 
@@ -96,7 +96,7 @@ public final class ErasureService {
             "reason",
             erase.getReason()));
     eraser.hide(status, call.deadline());
-    return new Shown(status, outside(), call.warnings().all());
+    return new Shown(status, outside(erase), call.warnings().all());
   }
 
   private WriteContext checked(Call call, ErasureRequest request) {
@@ -171,11 +171,11 @@ public final class ErasureService {
   }
 
   private Shown shown(ErasureStatus status) {
-    return new Shown(status, outside(), List.of());
+    return new Shown(status, outside(status.erase()), List.of());
   }
 
-  private List<String> outside() {
-    var outside = new ArrayList<>(eraser.outside());
+  private List<String> outside(Erase erase) {
+    var outside = new ArrayList<>(eraser.outside(erase));
     if (audit.settings().queries()) {
       outside.add("the texts, vectors and filters of reads in the audit log (--audit-query)");
     }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,11 +128,16 @@ final class StandbyFill {
           collection,
           e.code() == ErrorCode.MOVED ? leftOut : e.reason(),
           e.code() == ErrorCode.INVALID_ARGUMENT);
+      if (e.pauseMs() > TimeUnit.NANOSECONDS.toMillis(pause.remainingNanos())) {
+        pause = Deadline.afterMillis(e.pauseMs());
+      }
     }
     return true;
   }
 
   private void beginPass(CollectionState collection, List<Integer> serving) {
+    // The reported error may quote a text that is erased now.
+    blocked &= erasureStamp == collection.getErasureStamp();
     erasureStamp = collection.getErasureStamp();
     made.clear();
     shards.clear();
@@ -211,7 +217,7 @@ final class StandbyFill {
         interruptibly.execute(() -> embed(collection, open));
       }
     } catch (VecraftException e) {
-      if (e.code().httpStatus() != 400 || !e.field().equals(Optional.of(TextFields.DEFAULT))) {
+      if (!e.field().equals(Optional.of(TextFields.DEFAULT))) {
         throw e;
       }
       if (some.size() == 1) {

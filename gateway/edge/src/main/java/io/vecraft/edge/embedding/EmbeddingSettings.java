@@ -169,12 +169,15 @@ sealed interface EmbeddingSettings
       }
       // Nothing that a server may read as another path than the one compared.
       if (url.getRawUserInfo() != null
-          || url.getRawQuery() != null
           || url.getRawFragment() != null
           || path.contains("%")
           || path.contains("..")
           || path.contains("//")) {
-        throw invalid("url", "must have no user, query, fragment, escapes or dots in its path");
+        throw invalid("url", "must have no user, fragment, escapes or dots in its path");
+      }
+      if (url.getRawQuery() != null && !url.getRawQuery().matches("api-version=[A-Za-z0-9.-]+")) {
+        throw invalid(
+            "url", "may have no query but api-version=VERSION; name a key with api_key_ref");
       }
       if (policy.allowedUrls().stream().noneMatch(allowed -> allows(allowed, url))) {
         throw invalid("url", "is not allowed by the server (--embedding-url)");
@@ -189,7 +192,7 @@ sealed interface EmbeddingSettings
           stem.endsWith("/embeddings")
               ? stem
               : stem.isEmpty() ? "/v1/embeddings" : stem + "/embeddings";
-      return url.resolve(whole);
+      return url.resolve(whole + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
     }
 
     private static boolean allows(URI allowed, URI url) {

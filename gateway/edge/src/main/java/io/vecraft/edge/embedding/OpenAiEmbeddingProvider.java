@@ -21,13 +21,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +39,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *       or takes too long is halved, and later batches are no larger than what the service took.
  *       Batches grow again when it is quick.
  *   <li>Of a text that is refused for its length, a beginning is embedded.
- *   <li>A refusal that remains is an error of the request, with the service's own message.
+ *   <li>A text is blamed, by the field {@code text} of the error, only if it fails before and after
+ *       a harmless one succeeds.
  * </ul>
  *
  * <p>Redirects are not followed, so that the list of allowed URLs holds. Safe for many threads.
@@ -51,10 +49,15 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private static final int PROXY_REFUSES = 407;
-  private static final Set<Integer> PASSING = Set.of(408, 409, 429);
 
-  /** What services answer to a batch that is too large; 400 has many other causes as well. */
-  private static final Set<Integer> PERHAPS_TOO_MUCH = Set.of(400, 413, 422);
+  /** A service that works takes this text. */
+  private static final String PROBE = "test";
+
+  /** After so many calls of a lowered size, the full one is tried: the cause may have ended. */
+  private static final int LOWERED_CALLS = 32;
+
+  /** For so long after a text has caused an error of the service, such errors are not repeated. */
+  private static final long SUSPICION_MS = 5_000;
 
   /**
    * UTF-8 bytes of the texts of one call. OpenAI takes 300,000 tokens, and a token is a byte or
@@ -80,6 +83,8 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   private final EmbeddingSettings.OpenAi settings;
   private final EmbeddingPolicy policy;
   private volatile int textsPerCall;
+  private final AtomicInteger loweredCalls = new AtomicInteger();
+  private volatile Deadline suspicion = Deadline.afterMillis(0);
 
   /** As many texts as the service is expected to answer in time. */
   private final AtomicInteger textsInTime;
@@ -99,13 +104,13 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
     record Done(float[][] vectors, String model) implements Try {}
 
     /** The service could not answer; perhaps it can later. */
-    record Failed(String reason, boolean again, OptionalLong waitMs) implements Try {}
+    record Failed(String reason, boolean again) implements Try {}
 
     /** The service took too long, which fewer texts may not. */
     record TooSlow(String reason) implements Try {}
 
-    /** The service will not answer this call. */
-    record Refused(int status, String message) implements Try {}
+    /** The service has answered with an error. */
+    record Refused(ServiceRefusal refusal) implements Try {}
   }
 
   @Override
@@ -152,12 +157,23 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
       boolean quick = System.nanoTime() - began < quickNanos;
       if (size == 1 && isTooLong(answer)) {
         answer = beginning(left.get(from), answer, answerBy);
-        work.noteCut(open.get(from));
+        if (answer instanceof Try.Done) {
+          work.noteCut(open.get(from));
+        }
       } else if (answer instanceof Try.Done && !work.cut().isEmpty()) {
         // The batches became small because of a text, not because of their size.
         most = Math.min(textsPerCall, 2 * most);
       }
+      if (answer instanceof Try.Refused(ServiceRefusal refusal)
+          && refusal.mayBeAboutText()
+          && (size == 1 || refusal.mayPass())) {
+        requireWorking(answerBy);
+        answer = once(left.subList(from, to), answerBy);
+      }
       if (answer instanceof Try.Done(float[][] batch, String model)) {
+        if (size == textsPerCall && loweredCalls.incrementAndGet() % LOWERED_CALLS == 0) {
+          textsPerCall = policy.textsPerCallMax();
+        }
         otherModel = otherModel.or(() -> otherModel(model));
         for (float[] vector : batch) {
           work.set(open.get(from++), vector);
@@ -175,13 +191,19 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
           throw unavailable(reason + ": repeat the request, which sends fewer at a time")
               .withProgress();
         }
-      } else if (size > 1
-          && answer instanceof Try.Refused refusal
-          && PERHAPS_TOO_MUCH.contains(refusal.status())) {
+      } else if (answer instanceof Try.Refused(ServiceRefusal refusal)
+          && refusal.mayBeAboutText()) {
+        if (refusal.mayPass()) {
+          suspicion = Deadline.afterMillis(SUSPICION_MS);
+        }
+        if (size == 1) {
+          throw refused(
+              refusal, "text %d of %d".formatted(open.get(from) + 1, texts.size()), "text");
+        }
         most = size / 2;
         refused = true;
       } else {
-        throw failure(answer, open.get(from), texts.size());
+        throw failure(answer);
       }
     }
     if (refused && work.cut().isEmpty()) {
@@ -192,9 +214,14 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   }
 
   private static boolean isTooLong(Try answer) {
-    return answer instanceof Try.Refused(int status, String message)
-        && PERHAPS_TOO_MUCH.contains(status)
-        && ServiceRefusal.isAboutLength(status, message);
+    return answer instanceof Try.Refused(ServiceRefusal refusal) && refusal.isAboutLength();
+  }
+
+  private void requireWorking(Deadline deadline) {
+    Try answer = once(List.of(PROBE), deadline);
+    if (!(answer instanceof Try.Done)) {
+      throw failure(answer);
+    }
   }
 
   /**
@@ -273,54 +300,49 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
     return to;
   }
 
-  /** The error of an answer that is none of {@link Try.Done}. */
-  private VecraftException failure(Try answer, int text, int texts) {
+  /** The error of an answer that is none of {@link Try.Done}, and that no text has caused. */
+  private VecraftException failure(Try answer) {
     return switch (answer) {
-      case Try.Refused(int status, String message) -> {
-        boolean ofText = PERHAPS_TOO_MUCH.contains(status);
-        String what = ofText ? "text %d of %d".formatted(text + 1, texts) : "the call";
-        yield new VecraftException(
-            ErrorCode.INVALID_ARGUMENT,
-            "the embedding service at %s refuses %s with HTTP status %d%s"
-                .formatted(
-                    settings.url().getAuthority(),
-                    what,
-                    status,
-                    message.isEmpty() ? "" : ": " + message),
-            ofText ? "text" : "embedding");
-      }
+      case Try.Refused(ServiceRefusal refusal) when refusal.mayPass() || refusal.status() < 400 ->
+          unavailable("the embedding provider answered " + refusal.status())
+              .withPause(refusal.pauseMs());
+      case Try.Refused(ServiceRefusal refusal) -> refused(refusal, "the call", "embedding");
       case Try.TooSlow(String reason) -> unavailable(reason);
-      case Try.Failed(String reason, boolean again, OptionalLong waitMs) -> unavailable(reason);
+      case Try.Failed(String reason, _) -> unavailable(reason);
       case Try.Done done -> throw new IllegalArgumentException("no failure: " + done);
     };
   }
 
-  /** The first answer that a repetition does not improve. */
+  private VecraftException refused(ServiceRefusal refusal, String what, String field) {
+    return new VecraftException(
+        refusal.mayPass() ? ErrorCode.EMBEDDING_UNAVAILABLE : ErrorCode.INVALID_ARGUMENT,
+        "the embedding service at %s refuses %s with %s"
+            .formatted(settings.url().getAuthority(), what, refusal),
+        field);
+  }
+
+  /** The first answer that a repetition does not improve, or the last for which there is time. */
   private Try batch(List<String> texts, Deadline deadline) {
     for (int attempt = 1; ; attempt++) {
       Try answer = once(texts, deadline);
-      if (!(answer instanceof Try.Failed(String reason, boolean again, OptionalLong waitMs))) {
+      boolean again = answer instanceof Try.Failed failed && failed.again();
+      long ceiling = Math.min(PAUSE_MS_MAX, PAUSE_MS << attempt);
+      long ms = ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1);
+      if (answer instanceof Try.Refused(ServiceRefusal refusal)) {
+        again = refusal.mayPass() && (!refusal.mayBeAboutText() || suspicion.passed());
+        ms = Math.max(ms, refusal.pauseMs());
+      }
+      if (!again
+          || attempt >= policy.attemptsMax()
+          || ms * 1_000_000 >= deadline.remainingNanos()) {
         return answer;
       }
-      if (!again || attempt >= policy.attemptsMax()) {
-        throw unavailable(reason + " (call " + attempt + ")");
+      try {
+        Thread.sleep(ms);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw unavailable("interrupted");
       }
-      pause(attempt, waitMs, deadline, reason);
-    }
-  }
-
-  private void pause(int attempt, OptionalLong waitMs, Deadline deadline, String reason) {
-    long ceiling = Math.min(PAUSE_MS_MAX, PAUSE_MS << attempt);
-    long ms =
-        Math.max(waitMs.orElse(0), ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1));
-    if (ms * 1_000_000 >= deadline.remainingNanos()) {
-      throw unavailable(reason + ", and no time is left to try again");
-    }
-    try {
-      Thread.sleep(ms);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw unavailable("interrupted");
     }
   }
 
@@ -336,16 +358,9 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
         return read(answer.body(), texts.size());
       }
       if (status == PROXY_REFUSES && proxy.isPresent()) {
-        return new Try.Failed(
-            proxy.get() + " needs another user or password", false, OptionalLong.empty());
+        return new Try.Failed(proxy.get() + " needs another user or password", false);
       }
-      if (status >= 400 && status < 500 && !PASSING.contains(status)) {
-        return new Try.Refused(status, ServiceRefusal.message(status, answer.body()));
-      }
-      return new Try.Failed(
-          "the embedding provider answered " + status,
-          PASSING.contains(status) || status >= 500,
-          ServiceRefusal.retryAfterMs(answer.headers(), Instant.now()));
+      return new Try.Refused(ServiceRefusal.of(answer));
     } catch (IOException e) {
       if (texts.size() > 1
           && e instanceof HttpTimeoutException
@@ -359,14 +374,12 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
         return new Try.Failed(
             "the embedding provider answers, but %s; name its authority in SSL_CERT_FILE of the server, or put it into %s next to the keys"
                 .formatted(refusal.get(), TrustedAuthorities.FILE),
-            false,
-            OptionalLong.empty());
+            false);
       }
       return new Try.Failed(
           "the embedding provider does not answer%s: %s"
               .formatted(proxy.map(p -> " through " + p).orElse(""), e.getClass().getSimpleName()),
-          true,
-          OptionalLong.empty());
+          true);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw unavailable("interrupted");
@@ -439,8 +452,7 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   }
 
   private static Try wrong(String what) {
-    return new Try.Failed(
-        "the answer of the embedding provider is wrong: " + what, false, OptionalLong.empty());
+    return new Try.Failed("the answer of the embedding provider is wrong: " + what, false);
   }
 
   private static VecraftException unavailable(String reason) {

@@ -50,7 +50,7 @@ final class RerankService {
     // The others get one call: some of their models compare the documents with each other.
     return Floats.concat(
         Lists.partition(documents, tei ? TEI_TEXTS_MAX : documents.size()).stream()
-            .map(some -> scores(call(client, body(query, some), deadline), some.size()))
+            .map(some -> call(client, query, some, deadline))
             .toArray(float[][]::new));
   }
 
@@ -65,19 +65,24 @@ final class RerankService {
     };
   }
 
-  private JsonNode call(HttpClient client, ObjectNode body, Deadline deadline) {
+  /** Divides the documents if the service refuses so many. */
+  private float[] call(HttpClient client, String query, List<String> documents, Deadline deadline) {
     long timeout = Math.min(policy.callTimeout().toNanos(), deadline.remainingNanos());
     try {
       HttpResponse<byte[]> answer =
-          ServiceHttp.post(client, url, key, MAPPER.writeValueAsBytes(body), timeout);
-      if (answer.statusCode() != 200) {
-        String message = ServiceRefusal.message(answer.statusCode(), answer.body());
-        throw failure(
-            "answers with HTTP status "
-                + answer.statusCode()
-                + (message.isEmpty() ? "" : ": " + message));
+          ServiceHttp.post(
+              client, url, key, MAPPER.writeValueAsBytes(body(query, documents)), timeout);
+      int count = documents.size();
+      if (answer.statusCode() == 200) {
+        return scores(MAPPER.readTree(answer.body()), count);
       }
-      return MAPPER.readTree(answer.body());
+      var refusal = ServiceRefusal.of(answer);
+      if (count == 1 || !refusal.mayBeTooMuch()) {
+        throw failure("answers with " + refusal).withPause(refusal.pauseMs());
+      }
+      return Floats.concat(
+          call(client, query, documents.subList(0, count / 2), deadline),
+          call(client, query, documents.subList(count / 2, count), deadline));
     } catch (JsonProcessingException e) {
       throw failure("does not answer with JSON");
     } catch (IOException e) {
@@ -92,7 +97,8 @@ final class RerankService {
   }
 
   private float[] scores(JsonNode answer, int count) {
-    JsonNode results = tei ? answer : answer.path("results");
+    JsonNode results =
+        answer.isArray() ? answer : answer.path(answer.has("data") ? "data" : "results");
     if (!results.isArray() || results.size() != count) {
       throw failure(
           "answers with %d scores for %d documents"
@@ -102,7 +108,7 @@ final class RerankService {
     var seen = new HashSet<Integer>();
     for (JsonNode result : results) {
       int index = result.path("index").asInt(-1);
-      JsonNode score = result.path(tei ? "score" : "relevance_score");
+      JsonNode score = result.path(result.has("relevance_score") ? "relevance_score" : "score");
       if (index < 0 || index >= count || !seen.add(index) || !score.isNumber()) {
         throw failure("does not answer with one index and score for each document");
       }

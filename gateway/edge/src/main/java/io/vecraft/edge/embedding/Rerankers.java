@@ -63,7 +63,9 @@ public final class Rerankers {
               : new RerankService(settings, policy)
                   .score(client.get(), query, documents, LocalModels.answerBy(deadline));
     } catch (VecraftException e) {
-      throw e.code() == ErrorCode.LIMIT_EXCEEDED ? e : unavailable(e.reason());
+      throw e.code() == ErrorCode.LIMIT_EXCEEDED
+          ? e
+          : unavailable(e.reason()).withPause(e.pauseMs());
     }
     for (float score : scores) {
       if (!Float.isFinite(score)) {

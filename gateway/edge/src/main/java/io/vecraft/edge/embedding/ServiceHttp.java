@@ -44,7 +44,15 @@ final class ServiceHttp {
             .header("Content-Type", "application/json")
             .header("Accept", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-    key.ifPresent(ref -> request.header("Authorization", "Bearer " + ref.secret()));
+    key.map(SecretRef::secret)
+        .ifPresent(secret -> {
+          request.header("Authorization", "Bearer " + secret);
+          // Only Azure's URLs have a query. It wants a key in this header, but not a JSON web
+          // token.
+          if (url.getRawQuery() != null && !secret.startsWith("eyJ")) {
+            request.header("api-key", secret);
+          }
+        });
     proxy(url)
         .flatMap(Proxies.Route::authorization)
         .ifPresent(value -> request.header("Proxy-Authorization", value));

@@ -21,8 +21,6 @@ final class GrpcErrors {
   /** The domain of the codes in {@code ErrorInfo}. */
   static final String DOMAIN = "vecraft";
 
-  private static final int RETRY_SECONDS = 1;
-
   /** For clients that do not read the details of a status. */
   private static final Metadata.Key<String> RETRY_AFTER =
       Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);
@@ -57,13 +55,13 @@ final class GrpcErrors {
     }
     var trailers = new Metadata();
     if (code.httpStatus() == 429) {
-      trailers.put(RETRY_AFTER, Integer.toString(RETRY_SECONDS));
+      trailers.put(RETRY_AFTER, Long.toString(e.retryAfterS()));
     }
     if (code.httpStatus() == 429 || code.httpStatus() == 503) {
       status.addDetails(
           Any.pack(
               RetryInfo.newBuilder()
-                  .setRetryDelay(Duration.newBuilder().setSeconds(RETRY_SECONDS))
+                  .setRetryDelay(Duration.newBuilder().setSeconds(e.retryAfterS()))
                   .build()));
     }
     return StatusProto.toStatusRuntimeException(status.build(), trailers);

@@ -20,7 +20,7 @@ import java.util.List;
 
 /** What a handler answers, before the headers that all answers have. For one thread. */
 public final class Answer {
-  private static final String RETRY_AFTER_SECONDS = "1";
+
   private static final int HEAD_CHARS = 384;
 
   private final int status;
@@ -45,10 +45,10 @@ public final class Answer {
   }
 
   /** An error, with the headers that its status needs. */
-  public static Answer error(int status, JsonOut out) {
+  public static Answer error(int status, JsonOut out, long retryAfterS) {
     Answer answer = json(status, out);
     return switch (status) {
-      case 429, 503 -> answer.header(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
+      case 429, 503 -> answer.header(HttpHeaderNames.RETRY_AFTER, Long.toString(retryAfterS));
       case 401 -> answer.header(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
       default -> answer;
     };

@@ -9,7 +9,7 @@ final class ErrorBody implements Dialect {
   @Override
   public Answer error(VecraftException e, String requestId, long nanos) {
     var failed = new StatusResponses.Failed(e, requestId);
-    return Answer.error(e.code().httpStatus(), StatusResponses.ERROR.json(failed));
+    return Answer.error(e.code().httpStatus(), StatusResponses.ERROR.json(failed), e.retryAfterS());
   }
 
   @Override

@@ -102,7 +102,7 @@ final class SystemRoutes {
   private Answer ready(Exchange x, byte[] body) {
     var readiness = new StatusResponses.Readiness(health.failures(), x.call().requestId());
     JsonOut out = StatusResponses.READINESS.json(readiness);
-    return readiness.failing().isEmpty() ? Answer.json(200, out) : Answer.error(503, out);
+    return readiness.failing().isEmpty() ? Answer.json(200, out) : Answer.error(503, out, 1);
   }
 
   private Answer description(Exchange x, byte[] body) {

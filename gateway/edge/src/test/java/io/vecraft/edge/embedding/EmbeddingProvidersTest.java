@@ -1,5 +1,6 @@
 package io.vecraft.edge.embedding;
 
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -150,6 +151,13 @@ class EmbeddingProvidersTest {
   }
 
   @Test
+  void theVersionInAUrlOfAzureIsSent() {
+    answers.add(vectors("[1,2]"));
+    embed(settings("").replace("/v1", "/v1/embeddings?api-version=2024-10-21"), "a");
+    assertThat(requests.remove()).startsWith("/v1/embeddings?api-version=2024-10-21 ");
+  }
+
+  @Test
   void triesAgainWhereThatMayHelp() {
     answers.addAll(List.of(429, 503, vectors("[1,2]")));
     assertThat(embed(settings(",\"send_dimension\":true"), "a")).isEqualTo(new float[][] {{1, 2}});
@@ -158,19 +166,19 @@ class EmbeddingProvidersTest {
 
   @Test
   void givesUpAfterTheLastTry() {
-    answers.addAll(List.of(500, 500, 500, vectors("[1,2]")));
-    assertThat(failure(settings(""), "a").reason()).contains("answered 500 (call 3)");
+    answers.addAll(List.of(503, 503, 503, vectors("[1,2]")));
+    assertThat(failure(settings(""), "a").reason()).contains("answered 503"); assertThat(requests).hasSize(3);
   }
 
   @Test
   void doesNotRepeatWhatWasRefusedNorFollowRedirects() {
     for (int status : new int[] {400, 401, 404, 422}) {
-      answers.add(status);
+      // After 400 and 422, a harmless text is tried.
+ answers.addAll(Collections.nCopies(status == 400 || status == 422 ? 2 : 1, status));
       assertThat(refusal("a").reason()).contains("HTTP status " + status);
     }
     answers.add(302);
-    assertThat(failure(settings(""), "a").reason()).contains("answered 302");
-    assertThat(requests).hasSize(5);
+    assertThat(failure(settings(""), "a").reason()).contains("answered 302"); assertThat(requests).hasSize(7);
   }
 
   private VecraftException refusal(String... texts) {
@@ -199,11 +207,7 @@ class EmbeddingProvidersTest {
 
   @Test
   void theTextThatIsRefusedIsNamedWithTheReasonOfTheService() {
-    answers.addAll(
-        List.of(
-            422,
-            vectors("[1,2]"),
-            new Refusal(422, "{\"error\":{\"message\":\"too many\\n tokens\"}}")));
+    answers.addAll(List.of(422, vectors("[1,2]"), 422, vectors("[1,2]"), new Refusal(422, "{\"error\":{\"message\":\"too many\\n tokens\"}}")));
     VecraftException error = refusal("a", "b");
     assertThat(error.reason()).contains("text 2 of 2").endsWith(": too many tokens");
     assertThat(error.field()).contains("text");

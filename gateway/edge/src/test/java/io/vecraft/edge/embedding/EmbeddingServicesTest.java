@@ -1,5 +1,8 @@
 package io.vecraft.edge.embedding;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -168,6 +171,34 @@ class EmbeddingServicesTest {
             () -> embed(provider(), List.of("short", "x".repeat(9_000) + "ugly", "short")));
     assertThat(error.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(error.reason()).contains("text 2 of 3").endsWith("this word is forbidden");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 500})
+  void aTextIsBlamedOnlyWhileTheServiceTakesAnother(int status) {
+    refusalStatus = status;
+    EmbeddingProvider provider = provider();
+    for (String refused : List.of("odd", "")) {
+      refusal = texts -> Optional.of("{\"error\":\"no tokens are left\"}").filter(_ -> texts.toString().contains(refused));
+      var error = catchThrowableOfType(VecraftException.class, () -> embed(provider, List.of("a", "odd")));
+      assertThat(error.field().equals(Optional.of("text"))).isEqualTo(!refused.isEmpty());
+      assertThat(error.code().httpStatus()).isEqualTo(status == 400 ? 400 : 503);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"429, Request too large for the model on tokens per min", "500, input (900 tokens) is too large to process"})
+  void aBatchThatIsTooLargeIsDividedUntilTheCauseHasEnded(int status, String message) {
+    refusalStatus = status;
+    refusal = texts -> Optional.of("{\"error\":\"" + message + "\"}").filter(_ -> texts.size() > 1);
+    EmbeddingProvider provider = provider();
+    embed(provider, List.of("a", "bb"));
+    assertThat(refusals).hasValue(1);
+    refusal = _ -> Optional.empty();
+    embed(provider, Collections.nCopies(32, "a"));
+    calls.set(0);
+    embed(provider, Collections.nCopies(128, "a"));
+    assertThat(calls).hasValue(1);
   }
 
   @Test

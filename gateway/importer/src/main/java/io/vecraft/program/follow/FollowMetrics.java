@@ -23,6 +23,7 @@ public final class FollowMetrics {
   final Gauge.Child retainedBytes;
   final Gauge.Child refusedRows;
   private volatile long currentAt = System.nanoTime();
+  private volatile long heartbeatAt = System.nanoTime();
 
   public FollowMetrics(String collection) {
     BiFunction<String, String, Gauge.Child> gauge =
@@ -35,6 +36,14 @@ public final class FollowMetrics {
     retainedBytes =
         gauge.apply("vecraft_follow_retained_wal_bytes", "WAL that PostgreSQL keeps for the slot");
     refusedRows = gauge.apply("vecraft_follow_refused_rows", "Rows that Vecraft has refused");
+  }
+
+  void noteHeartbeat() {
+    heartbeatAt = System.nanoTime();
+  }
+
+  boolean hasProblem() {
+    return !problem.get().isEmpty();
   }
 
   void currentAt(long nanoTime) {
@@ -53,8 +62,9 @@ public final class FollowMetrics {
       server.createContext(
           "/healthz",
           exchange -> {
-            // The problem itself may quote a row, and this port asks for no key.
-            boolean well = problem.get().isEmpty();
+            // The problem itself may name a row, and this port asks for no key.
+            boolean well =
+                !hasProblem() && System.nanoTime() - heartbeatAt < Heartbeat.SILENCE_MAX.toNanos();
             answer(exchange, well ? 200 : 503, well ? "ok\n" : "not following; see the log\n");
           });
       server.createContext(

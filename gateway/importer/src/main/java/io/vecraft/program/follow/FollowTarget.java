@@ -19,6 +19,9 @@ final class FollowTarget {
       throws SQLException {
     var target = new ImportTarget(api, settings.collection());
     if (target.description().isEmpty()) {
+      // The notice of an erasure is written before its collection is dropped.
+      position.confirm();
+      ErasureNotices.requireNotErased(position, settings.collection());
       ObjectNode definition =
           settings.wanted().definition(Optional.of(rows.definition()), Optional.empty());
       requireVectors(

@@ -1,5 +1,6 @@
 package io.vecraft.program.follow;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.ApiException;
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
 
 /** What other processes than the follower can do with a followed collection. */
 public final class FollowedCollection {
-  /** An idle follower writes its position once a minute. */
+  /** An idle follower of cf59bfd4 writes its position once a minute. */
   private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
   private final RestClient api;
@@ -32,32 +33,38 @@ public final class FollowedCollection {
     position.load();
   }
 
-  /** The stored slot, else the chosen one. Changing it would leave the former one behind. */
-  static Slot slot(Position position, String collection, Optional<Slot> chosen) {
-    if (position.version() == 0) {
-      return chosen.orElseGet(() -> Slot.of(collection));
-    }
-    var stored = new Slot(position.text("slot"));
-    if (!chosen.orElse(stored).equals(stored)) {
-      throw new UsageException("--slot: " + collection + " uses the slot " + stored.name());
-    }
-    return stored;
-  }
-
   /**
    * The position, with the first {@code refused_rows}. A follower's silence is a {@code problem}.
    */
-  public ObjectNode status() {
+  public ObjectNode status() throws InterruptedException {
+    ObjectNode first = fields();
+    boolean isSilent =
+        !first.has("problem") && !position.text("state").equals("stopped") && !isAlive();
     ObjectNode status = fields();
-    Instant updated = Instant.parse(position.text("updated"));
-    if (!status.has("problem")
-        && !position.text("state").equals("stopped")
-        && updated.plus(SILENCE_MAX).isBefore(Instant.now())) {
+    if (isSilent) {
       status.put(
-          "problem", "no round has ended since " + updated + "; the follower may not be running");
+          "problem",
+          "the follower has not reported since "
+              + position.text("updated")
+              + "; it is not running, or cannot reach a database");
     }
-    status.putArray("refused_rows").addAll(new Refusals(position.calls).first(20));
+    status.putArray("refused_rows").addAll(new Refusals(position.calls, _ -> {}).first(20));
     return status;
+  }
+
+  /** Waits for the next {@link Heartbeat}. */
+  private boolean isAlive() throws InterruptedException {
+    Instant updated = Instant.parse(position.text("updated"));
+    if (!position.fields().has("valid_s")) {
+      return updated.plus(SILENCE_MAX).isAfter(Instant.now());
+    }
+    long version = position.version();
+    long end = System.nanoTime() + Heartbeat.SILENCE_MAX.toNanos();
+    while (position.version() == version && end - System.nanoTime() > 0) {
+      Thread.sleep(100);
+      position.load();
+    }
+    return position.version() != version;
   }
 
   private ObjectNode fields() {
@@ -76,25 +83,26 @@ public final class FollowedCollection {
     position.requestScan();
   }
 
-  /** Removes the slot, the publication and the state; the records stay. */
-  public void drop(Source source, Optional<Slot> chosen) throws SQLException {
+  /**
+   * Removes the slot, the follower's own publication and the state. Returns whether a publication
+   * stays.
+   */
+  public boolean drop(Source source, Optional<Slot> chosen) throws SQLException {
+    fields();
     try (Sql sql = source.connect()) {
-      requireSameSystem(sql);
-      // A first start may have ended between creating the slot and storing the position.
-      if (!slot(position, name, chosen).drop(sql) || position.version() != 0) {
-        fields();
-        position.drop();
-      }
+      boolean stays = claim(sql, chosen).release();
+      position.drop();
+      return stays;
     }
   }
 
-  private void requireSameSystem(Sql sql) throws SQLException {
-    if (position.version() != 0
-        && !sql.text("SELECT system_identifier FROM pg_control_system()")
-            .equals(position.text("system"))) {
+  private Claim claim(Sql sql, Optional<Slot> chosen) throws SQLException {
+    var claim = new Claim(sql, position, name, chosen);
+    if (!claim.isStored()) {
       throw new UsageException(
           "--source is another PostgreSQL than the one that " + name + " follows");
     }
+    return claim;
   }
 
   /**
@@ -106,12 +114,15 @@ public final class FollowedCollection {
       Source source, Duration patience, Consumer<String> differences, Consumer<String> notes)
       throws SQLException {
     Mapping mapping = RestClient.JSON.convertValue(fields().path("options"), Mapping.class);
-    try (Sql sql = source.connect(Rows.SETTINGS + "; SET lock_timeout = '1min'")) {
-      requireSameSystem(sql);
-      var rows = new Rows(sql, new Table(sql, mapping), mapping);
+    try (Sql sql = source.read(Duration.ofMinutes(1))) {
+      Slot slot = claim(sql, Optional.empty()).slot;
+      var rows = new Rows(sql, new Table(sql, mapping, slot.name()), mapping);
       var calls = new Calls(api, name, Calls.Tries.ONE);
-      var records = new Records(calls, calls.get(""), mapping);
-      var scan = new Scan(rows, records, new Refusals(position.calls), RestClient.object());
+      JsonNode description = calls.get("");
+      rows.convertBy(FieldValues.of(description, position));
+      var records = new Records(calls, description, mapping);
+      var scan =
+          new Scan(rows, records, new Refusals(position.calls, _ -> {}), RestClient.object());
       boolean waits = !position.text("state").equals("stopped");
       long compared = 0;
       long noteAt = System.nanoTime();
@@ -158,8 +169,7 @@ public final class FollowedCollection {
     for (var left = new LinkedHashSet<>(keys); !left.isEmpty(); ) {
       rows.read(left)
           .forEach((key, row) -> {
-            left.remove(key);
-            if (row.xmin().equals(before.getOrDefault(key, Row.ABSENT).xmin())) {
+            if (left.remove(key) && row.equals(before.get(key))) {
               unchanged.add(key);
             }
           });

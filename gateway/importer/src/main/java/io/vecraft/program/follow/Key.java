@@ -7,7 +7,10 @@ import io.vecraft.client.RestRequest;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Names a row and its record. The tenant is null in a collection without tenancy. */
+/**
+ * Names a row and its record. The tenant is null in a collection without tenancy, and where the
+ * stream has not named it.
+ */
 record Key(@Nullable String tenant, String id) {
   private static final int ID_BYTES_MAX = 512;
 

@@ -17,16 +17,16 @@ import java.util.Set;
 final class KeyDecoder {
   private final Table table;
   private final Set<Integer> leaves;
-  private final WaitingKeys waiting;
+  final WaitingKeys waiting = new WaitingKeys();
 
   /** Partitions order their columns differently, so each has its positions of the key columns. */
   private final Map<Integer, List<Integer>> positions = new HashMap<>();
 
   private WaitingKeys.Commit commit = new WaitingKeys.Commit(0, 0);
 
-  KeyDecoder(Sql sql, Table table, WaitingKeys waiting) throws SQLException {
+  KeyDecoder(Sql sql, Table table) throws SQLException {
     this.table = table;
-    this.waiting = waiting;
+
     leaves =
         Set.copyOf(
             sql.list(
@@ -83,9 +83,13 @@ final class KeyDecoder {
           skip(message, length);
         }
       }
-      if (values.keySet().containsAll(wanted)) {
+      List<Integer> named =
+          table.needsTenantIndex && !values.containsKey(wanted.getLast())
+              ? wanted.subList(0, wanted.size() - 1)
+              : wanted;
+      if (values.keySet().containsAll(named)) {
         waiting.add(
-            commit, table.key(wanted.stream().map(i -> values.getOrDefault(i, "")).toList()));
+            commit, table.key(named.stream().map(i -> values.getOrDefault(i, "")).toList()));
       } else {
         // The table had another key at that time.
         waiting.forget(commit);

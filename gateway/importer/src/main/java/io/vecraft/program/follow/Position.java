@@ -21,6 +21,9 @@ final class Position {
   /** Each new version of this record asks for a scan. */
   private static final String RESCAN = "rescan";
 
+  /** Each new version of this record announces {@link ErasureNotices}. */
+  private static final String ERASURES = "erasures";
+
   /** The position changes ten times a second, and its past is not needed. */
   private static final int WINDOW_S = 60;
 
@@ -37,6 +40,7 @@ final class Position {
   private ObjectNode fields = RestClient.object();
   private long version;
   private String rescan = "";
+  private String erasures = "";
   private long confirmedAt;
 
   Position(RestClient api, String collection, Calls.Tries tries) {
@@ -86,7 +90,9 @@ final class Position {
   private JsonNode read() {
     JsonNode answer;
     try {
-      answer = calls.read(null, "get", RestClient.object().putPOJO("ids", List.of(ID, RESCAN)));
+      answer =
+          calls.read(
+              null, "get", RestClient.object().putPOJO("ids", List.of(ID, RESCAN, ERASURES)));
     } catch (ApiException e) {
       if (!e.code().equals("collection_not_found")) {
         throw e;
@@ -95,6 +101,11 @@ final class Position {
     }
     rescan =
         Calls.byId(answer).getOrDefault(RESCAN, MissingNode.getInstance()).path("version").asText();
+    erasures =
+        Calls.byId(answer)
+            .getOrDefault(ERASURES, MissingNode.getInstance())
+            .path("version")
+            .asText();
     return answer;
   }
 
@@ -138,6 +149,11 @@ final class Position {
 
   void requestScan() {
     calls.write(null, "upsert", List.of(item(RESCAN, RestClient.object())));
+  }
+
+  /** Changes with every erasure; empty before the first. */
+  synchronized String erasures() {
+    return erasures;
   }
 
   synchronized boolean wantsScan() {

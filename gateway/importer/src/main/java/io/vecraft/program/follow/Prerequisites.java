@@ -5,7 +5,10 @@ import static java.util.stream.Collectors.joining;
 import io.vecraft.program.failure.UsageException;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks PostgreSQL before anything is created, and names all that is missing with its SQL. */
 final class Prerequisites {
@@ -18,16 +21,21 @@ final class Prerequisites {
     this.table = table;
   }
 
-  static void require(Sql sql, Table table, Slot slot, boolean unboundedWal) throws SQLException {
+  static void requirePrimary(Sql sql) throws SQLException {
     if (!sql.holds(
         "SELECT current_setting('server_version_num')::int >= 150000 AND NOT pg_is_in_recovery()")) {
       throw new UsageException("--source must be a primary of PostgreSQL 15 or later");
     }
+  }
+
+  static void require(Sql sql, Table table, Claim claim, Follower.Settings settings)
+      throws SQLException {
     var all = new Prerequisites(sql, table);
-    all.server(unboundedWal);
+    all.server(settings.unboundedWal(), claim.slot);
     all.rights();
+    all.columns(settings.mapping());
     all.identities();
-    all.publication(slot);
+    all.publication(claim.publication(table.oid));
     if (!all.missing.isEmpty()) {
       throw new UsageException(
           "PostgreSQL is not prepared for following "
@@ -37,6 +45,24 @@ final class Prerequisites {
     }
   }
 
+  /** What does not prevent following, and may not be intended. */
+  static List<String> warnings(Sql sql, Table table, Mapping mapping) throws SQLException {
+    var warnings = new ArrayList<String>();
+    new RowCondition(mapping.where()).warning(sql).ifPresent(warnings::add);
+    String withheld = names(table.columns.stream().filter(column -> !column.isReadable()));
+    if (mapping.columns().isEmpty() && !withheld.isEmpty()) {
+      warnings.add("the records lack what the publication or the grants withhold: " + withheld);
+    }
+    if (sql.holds(
+        "SELECT indisreplident AND indexrelid::regclass::text ~ 'vecraft_identity_' FROM pg_index JOIN %s c ON c.oid = indrelid"
+            .formatted(Table.LEAVES),
+        table.oid)) {
+      warnings.add(
+          "the index vecraft_identity_N is no longer needed; set REPLICA IDENTITY DEFAULT before you drop it, or the application's updates fail");
+    }
+    return warnings;
+  }
+
   private void need(boolean met, String reason, String... statements) {
     if (!met) {
       missing.add("-- " + reason.replaceAll("\\R", " "));
@@ -44,14 +70,19 @@ final class Prerequisites {
     }
   }
 
-  private void server(boolean unboundedWal) throws SQLException {
+  private void server(boolean unboundedWal, Slot slot) throws SQLException {
+    need(
+        slot.exists(sql)
+            || sql.holds(
+                "SELECT count(*) < current_setting('max_replication_slots')::int FROM pg_replication_slots"),
+        "All replication slots are taken. Raise max_replication_slots, and restart PostgreSQL.");
     need(
         sql.text("SHOW wal_level").equals("logical"),
         "The WAL must name changed rows. Restart PostgreSQL after this:",
         "ALTER SYSTEM SET wal_level = logical;");
     need(
         unboundedWal || !sql.text("SHOW max_slot_wal_keep_size").equals("-1"),
-        "A stopped follower would fill the disk with WAL. Set a bound, or give --allow-unbounded-wal:",
+        "A stopped follower would fill the disk with WAL. Give --allow-unbounded-wal, or set a bound. It holds for every slot: a standby or subscriber that falls further behind must be rebuilt.",
         "ALTER SYSTEM SET max_slot_wal_keep_size = '10GB';",
         "SELECT pg_reload_conf();");
   }
@@ -66,100 +97,133 @@ final class Prerequisites {
             SELECT rolname = current_user AND (rolreplication OR rolsuper)
               OR rolname = 'rds_replication' AND pg_has_role(oid, 'USAGE') FROM pg_roles\
             """),
-        "The user must read the replication stream:",
+        "The user must read the replication stream, which has the changes of all tables:",
         "ALTER ROLE " + user + " REPLICATION;");
     need(
         sql.holds("SELECT has_schema_privilege(?::regnamespace::oid, 'USAGE')", schema),
         "The user must see the schema:",
         "GRANT USAGE ON SCHEMA " + schema + " TO " + user + ";");
-    need(
-        sql.holds("SELECT has_table_privilege(?::oid, 'SELECT')", table.oid),
-        "The user must read the table:",
-        "GRANT SELECT ON " + table.name + " TO " + user + ";");
+
     need(
         !sql.holds("SELECT row_security_active(?::oid)", table.oid),
-        "Row security would hide rows from the user:",
+        "Row security would hide rows. This lifts it in all tables, so first make sure that the application has another user:",
         "ALTER ROLE " + user + " BYPASSRLS;");
+  }
+
+  private void columns(Mapping mapping) throws SQLException {
+    List<Column> needed =
+        Stream.concat(
+                table.keyColumns.stream(),
+                Stream.of(mapping.columns(), mapping.text(), mapping.vectors().values())
+                    .flatMap(Collection::stream)
+                    .map(table::column))
+            .distinct()
+            .toList();
+    String denied = names(needed.stream().filter(column -> !column.granted()));
+    boolean byColumn =
+        !mapping.columns().isEmpty() || table.columns.stream().anyMatch(Column::granted);
+    need(
+        denied.isEmpty(),
+        "The user must read what it copies:",
+        "GRANT SELECT%s ON %s TO %s;"
+            .formatted(
+                byColumn ? " (" + denied + ")" : "",
+                table.name,
+                sql.text("SELECT quote_ident(current_user)")));
+    String withheld = names(needed.stream().filter(column -> !column.published()));
+    need(
+        withheld.isEmpty(),
+        "The publication withholds %s. Leave that out of the options, or have the table's owner publish it."
+            .formatted(withheld));
+  }
+
+  private static String names(Stream<Column> columns) {
+    return columns.map(Column::quoted).collect(joining(", "));
   }
 
   /** A table that is published without a usable identity refuses the application's updates. */
   private void identities() throws SQLException {
-    record Leaf(String name, String index, boolean isPlain, List<String> identity) {}
-    List<Column> key = table.keyColumns.stream().distinct().toList();
-    for (Column column : key) {
-      need(
-          column.notNull(),
-          "Every row needs a tenant:",
-          "ALTER TABLE %s ALTER %s SET NOT NULL;".formatted(table.name, column.quoted()));
-    }
     boolean refusesGenerated =
         sql.holds("SELECT current_setting('server_version_num')::int >= 180000");
-    List<Leaf> leaves =
-        sql.list(
-            """
-            SELECT format('%%s.%%I', relnamespace::regnamespace, relname), 'vecraft_identity_' || c.oid,
-              relkind = 'r' AND relpersistence = 'p' AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
-              ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
-                AND (relreplident = 'f' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate
-                  AND attnum = ANY (indkey[:indnkeyatts - 1])
-                  AND (relreplident = 'd' AND indisprimary OR relreplident = 'i' AND indisreplident))))
-            FROM %s c ORDER BY 1\
-            """
-                .formatted(Table.LEAVES),
-            row ->
-                new Leaf(
-                    row.getString(1),
-                    row.getString(2),
-                    row.getBoolean(3),
-                    List.of((String[]) row.getArray(4).getArray())),
+    boolean isDeferrable =
+        sql.holds(
+            "SELECT condeferrable FROM pg_constraint WHERE conrelid = ?::oid AND contype = 'p'",
             table.oid);
-    String names = key.stream().map(Column::quoted).collect(joining(", "));
-    for (Leaf leaf : leaves) {
-      List<Column> identity = leaf.identity.stream().map(table::column).toList();
+    Predicate<List<Column>> isUsable =
+        identity ->
+            identity.containsAll(table.primaryKey)
+                && identity.stream()
+                    .allMatch(
+                        column -> column.published() && !(refusesGenerated && column.generated()));
+    for (Table.Leaf leaf : table.leaves) {
       need(
-          leaf.isPlain,
-          leaf.name
+          leaf.isPlain(),
+          leaf.name()
               + " cannot be followed: it is unlogged or foreign, or other tables inherit from it.");
-      need(
-          identity.containsAll(key)
-              && !(refusesGenerated && identity.stream().anyMatch(Column::generated)),
-          "The replica identity of %s must have %s, and no generated column:"
-              .formatted(leaf.name, names),
-          "CREATE UNIQUE INDEX CONCURRENTLY %s ON %s (%s);".formatted(leaf.index, leaf.name, names),
-          "ALTER TABLE %s REPLICA IDENTITY USING INDEX %s;".formatted(leaf.name, leaf.index));
+      if (isDeferrable && !isUsable.test(table.columns)) {
+        need(
+            isUsable.test(leaf.identity()),
+            leaf.name() + " needs a primary key that is not deferrable.");
+      } else {
+        need(
+            isUsable.test(leaf.identity()),
+            "The replica identity of %s must have the primary key, and no generated or withheld column. Other readers of its changes then get that identity too:"
+                .formatted(leaf.name()),
+            "ALTER TABLE %s REPLICA IDENTITY %s;"
+                .formatted(leaf.name(), isDeferrable ? "FULL" : "DEFAULT"));
+      }
     }
   }
 
-  private void publication(Slot slot) throws SQLException {
+  private void publication(Publication publication) throws SQLException {
+    String name = Sql.quote(publication.name());
+    if (!publication.hasTable() && publication.origin() != Publication.Origin.OWN) {
+      need(
+          false,
+          "The publication %s is not the follower's own, and lacks the table. Have its owner publish the table there, or choose another name with --slot."
+              .formatted(name));
+      return;
+    }
     need(
-        slot.publishes(sql, table)
-            || sql.holds(
-                """
-                SELECT pg_has_role(relowner, 'USAGE') AND coalesce((SELECT pg_has_role(pubowner, 'USAGE') FROM pg_publication WHERE pubname = ?),
-                  has_database_privilege(current_database(), 'CREATE')) FROM pg_class WHERE oid = ?::oid\
-                """,
-                slot.name(),
-                table.oid),
+        publication.hasTable()
+            || (publication.mayChange()
+                && sql.holds(
+                    "SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = ?::oid",
+                    table.oid)),
         "The user may not publish the table. Its owner can:",
-        slot.publishing(sql, table));
-    need(
+        publication.adding(table));
+    boolean hasAllChanges =
         !sql.holds(
             "SELECT pubviaroot OR NOT (pubinsert AND pubupdate AND pubdelete AND pubtruncate) FROM pg_publication WHERE pubname = ?",
-            slot.name()),
-        "The publication must have every change of every partition:",
-        "ALTER PUBLICATION %s SET (publish = 'insert, update, delete, truncate', publish_via_partition_root = false);"
-            .formatted(Sql.quote(slot.name())));
-    need(
+            publication.name());
+    boolean hasAllRows =
         !sql.holds(
             """
-            SELECT rowfilter IS NOT NULL OR NOT attnames::text[] @> ?::text[] FROM pg_publication_tables JOIN %s c
-              ON relname = tablename AND relnamespace = quote_ident(schemaname)::regnamespace WHERE pubname = ?\
+            SELECT prqual IS NOT NULL FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
+              JOIN %s c ON c.oid = prrelid WHERE pubname = ?\
             """
                 .formatted(Table.LEAVES),
-            table.keyColumns.stream().map(Column::name).toArray(String[]::new),
             table.oid,
-            slot.name()),
-        "The publication must have the keys of all rows; --where chooses rows:",
-        slot.publishing(sql, table));
+            publication.name());
+    if (publication.hasOthers()) {
+      need(
+          hasAllChanges && hasAllRows,
+          "The publication %s leaves changes out, and has other tables too. Choose another name with --slot."
+              .formatted(name));
+      return;
+    }
+    need(
+        hasAllChanges,
+        "The publication must have every change of every partition. If no other program reads it:",
+        "ALTER PUBLICATION %s SET (publish = 'insert, update, delete, truncate', publish_via_partition_root = false);"
+            .formatted(name));
+    String list =
+        publication.origin() == Publication.Origin.LIMITED
+            ? " (" + names(table.columns.stream().filter(Column::published)) + ")"
+            : "";
+    need(
+        hasAllRows,
+        "The publication must have the keys of all rows; --where chooses rows. If no other program reads it:",
+        "ALTER PUBLICATION %s SET TABLE %s%s;".formatted(name, table.name, list));
   }
 }

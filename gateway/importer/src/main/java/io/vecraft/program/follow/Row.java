@@ -2,14 +2,12 @@ package io.vecraft.program.follow;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** What a snapshot has for a key. */
+/**
+ * What a snapshot has for a key. {@code xmin}, the transaction that wrote a row, distinguishes
+ * equal versions.
+ */
 sealed interface Row {
   Row ABSENT = new Absent();
-
-  /** The transaction that wrote it. */
-  default String xmin() {
-    return "";
-  }
 
   /** There is no such row, or {@code --where} leaves it out. */
   record Absent() implements Row {}

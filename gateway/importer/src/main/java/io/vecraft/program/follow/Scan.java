@@ -45,7 +45,7 @@ final class Scan {
     if (page.isEmpty()) {
       beforePage = cursor.deepCopy();
       switch (cursor.path(PHASE).asText("records")) {
-        case "records" -> readRecords();
+        case "records" -> readRecordsOrWait();
         case "refused" -> {
           page.addAll(refusals.next(cursor));
           cursor.put(PHASE, cursor.has(SCROLL) ? "refused" : "rows");
@@ -69,6 +69,19 @@ final class Scan {
   /** All keys before it are compared. */
   ObjectNode cursor() {
     return (page.isEmpty() ? cursor : beforePage).deepCopy();
+  }
+
+  /** The page stays empty while a tenant is at its rate limit, so that the round copies changes. */
+  private void readRecordsOrWait() {
+    try {
+      readRecords();
+    } catch (ApiException e) {
+      if (!e.code().equals(Causes.RATE_LIMITED)) {
+        throw e;
+      }
+      page.clear();
+      cursor.removeAll().setAll(beforePage);
+    }
   }
 
   private void readRecords() {

@@ -3,10 +3,9 @@ package io.vecraft.program.follow;
 import io.vecraft.program.failure.UsageException;
 import java.sql.SQLException;
 import java.util.Locale;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** The replication slot and the publication of one follower, which have the same name. */
+/** A replication slot. {@link Claim} decides whether the follower may touch it. */
 public record Slot(String name) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
 
@@ -24,44 +23,32 @@ public record Slot(String name) {
         NAME.matcher(name).matches() ? name : "%.54s_%08x".formatted(allowed, name.hashCode()));
   }
 
-  boolean publishes(Sql sql, Table table) throws SQLException {
-    return sql.holds(
-        """
-        SELECT puballtables OR EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = ?::oid)
-        FROM pg_publication p WHERE pubname = ?\
-        """,
-        table.oid,
-        name);
+  /** Another process reads the slot. */
+  static final class Busy extends SQLException {
+    private static final long serialVersionUID = 1L;
+
+    Busy(String name) {
+      super("another follower reads the slot " + name + ", and must stop first");
+    }
   }
 
-  /** The statement that puts the table into the publication. */
-  String publishing(Sql sql, Table table) throws SQLException {
-    boolean exists = sql.holds("SELECT true FROM pg_publication WHERE pubname = ?", name);
-    return (exists ? "ALTER PUBLICATION %s SET TABLE %s;" : "CREATE PUBLICATION %s FOR TABLE %s;")
-        .formatted(Sql.quote(name), table.name);
+  boolean exists(Sql sql) throws SQLException {
+    return is(sql, "true");
   }
 
-  /**
-   * Creates what is missing. A new slot begins after every stored position, which causes a scan.
-   *
-   * @param renew whether to skip what the slot holds
-   */
-  void prepare(Sql sql, Table table, boolean renew, Consumer<String> notes) throws SQLException {
-    requireFree(sql);
-    boolean published = publishes(sql, table);
-    // A slot cannot decode what is older than its publication.
-    if (renew
-        || !published
-        || is(sql, "wal_status = 'lost' OR to_jsonb(s) ->> 'invalidation_reason' <> ''")) {
-      dropSlot(sql);
-    }
-    if (!published) {
-      sql.execute(publishing(sql, table));
-    }
-    if (!is(sql, "true")) {
-      notes.accept(
-          "Creating the slot " + name + "; this waits for the transactions that are writing.");
-      sql.text("SELECT lsn FROM pg_create_logical_replication_slot(?, 'pgoutput')", name);
+  boolean isLost(Sql sql) throws SQLException {
+    return is(sql, "wal_status = 'lost' OR to_jsonb(s) ->> 'invalidation_reason' <> ''");
+  }
+
+  /** A new slot begins after every stored position, which causes a scan. */
+  void create(Sql sql) throws SQLException {
+    sql.text("SELECT lsn FROM pg_create_logical_replication_slot(?, 'pgoutput')", name);
+  }
+
+  /** Lets PostgreSQL remove the WAL before a position, while no process reads the slot. */
+  void advance(Sql sql, long lsn) throws SQLException {
+    if (lsn > confirmed(sql)) {
+      sql.text("SELECT end_lsn FROM pg_replication_slot_advance(?, ?::pg_lsn)", name, Sql.lsn(lsn));
     }
   }
 
@@ -78,29 +65,13 @@ public record Slot(String name) {
             name));
   }
 
-  /** Returns whether there was a slot. */
-  boolean drop(Sql sql) throws SQLException {
-    requireFree(sql);
-    boolean existed = dropSlot(sql);
-    String statement = "DROP PUBLICATION IF EXISTS " + Sql.quote(name) + ";";
-    if (sql.holds(
-        "SELECT NOT pg_has_role(pubowner, 'USAGE') FROM pg_publication WHERE pubname = ?", name)) {
-      throw new IllegalStateException(
-          "the slot is dropped, but only its owner can drop the publication. Then repeat this command:\n  "
-              + statement);
-    }
-    sql.execute(statement);
-    return existed;
+  void drop(Sql sql) throws SQLException {
+    sql.texts(
+        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?",
+        name);
   }
 
-  private boolean dropSlot(Sql sql) throws SQLException {
-    return !sql.texts(
-            "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?",
-            name)
-        .isEmpty();
-  }
-
-  private void requireFree(Sql sql) throws SQLException {
+  void requireFree(Sql sql) throws SQLException {
     if (is(sql, "(database, plugin) IS DISTINCT FROM (current_database(), 'pgoutput')")) {
       throw new UsageException(
           "the slot "
@@ -108,7 +79,7 @@ public record Slot(String name) {
               + " belongs to another database or program; choose a name with --slot");
     }
     if (is(sql, "active")) {
-      throw new SQLException("another follower reads the slot " + name + ", and must stop first");
+      throw new Busy(name);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.vecraft.program.rest;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The server refused a call, or could not be reached. The message is meant for a person. */
@@ -11,6 +12,7 @@ public final class ApiException extends RuntimeException {
   private final String code;
   private final String field;
   private final String requestId;
+  private Duration retryAfter = Duration.ZERO;
 
   /**
    * @param status the HTTP status, 0 when no answer came
@@ -44,5 +46,15 @@ public final class ApiException extends RuntimeException {
 
   public String requestId() {
     return requestId;
+  }
+
+  /** See {@link io.vecraft.client.VecraftException#retryAfter}. */
+  public Duration retryAfter() {
+    return retryAfter;
+  }
+
+  ApiException withRetryAfter(Duration pause) {
+    retryAfter = pause;
+    return this;
   }
 }

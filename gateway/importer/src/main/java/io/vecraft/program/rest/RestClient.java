@@ -300,7 +300,8 @@ public final class RestClient implements AutoCloseable {
       return new ApiException(e.status(), e.code(), reason, "", requestId);
     }
     String message = e.status() == 401 ? bearer.refusal(e.reason()) : e.reason();
-    return new ApiException(e.status(), e.code(), message, field, requestId);
+    return new ApiException(e.status(), e.code(), message, field, requestId)
+        .withRetryAfter(e.retryAfter());
   }
 
   private String reason(IOException e) {

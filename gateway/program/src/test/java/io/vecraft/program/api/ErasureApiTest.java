@@ -269,6 +269,30 @@ class ErasureApiTest {
   }
 
   @Test
+  void aCollectionThatHadTheNameBeforeASwapIsNamedUntilItIsErased() {
+    server.create("docs", "");
+    server.create("next", "");
+    JsonNode former = server.admin("GET", "/v1/collections/docs", "").path("id");
+    post("docs/swap", "{'with':'next'}");
+    server.admin("DELETE", "/v1/collections/next", "");
+
+    JsonNode erasure = post(ERASURES, "{'collection':'docs','ids':['a']}");
+    assertThat(erasure.findValuesAsText("code")).containsExactly("earlier_collections");
+    String path = ERASURES + "/" + erasure.path("id").asText();
+    assertThat(server.admin("GET", path, "").at("/outside/0").asText()).contains("erase next --collection-id " + former);
+    post(ERASURES, "{'collection':'next','scope':'collection','collection_id':" + former + "}");
+    assertThat(server.admin("GET", path, "").required("outside")).isEmpty();
+  }
+
+  @Test
+  void aCollectionThatIsOnlyNamedLikeTheStateOfAFollowerIsNotWritten() {
+    server.create("people", "");
+    server.create("people-follow", "");
+    post(ERASURES, "{'collection':'people','ids':['a']}");
+    assertThat(post("people-follow/vectors/count", "{'consistency_level':'strong'}").path("count").asInt()).isEqualTo(3);
+  }
+
+  @Test
   void grpcErasesAndReports() {
     server.create("grpc", "");
     var key = new Metadata();

@@ -57,7 +57,9 @@ class RerankApiTest {
   /** A status and a body in place of the service's answer. */
   private static volatile String fault = "";
 
-  private final String name = UUID.randomUUID().toString();
+  private static volatile int documentsMax;
+
+private final String name = UUID.randomUUID().toString();
 
   @BeforeAll
   static void start() throws IOException {
@@ -90,7 +92,8 @@ class RerankApiTest {
   @BeforeEach
   void reset() {
     fault = "";
-    RECEIVED.clear();
+    documentsMax = Integer.MAX_VALUE;
+RECEIVED.clear();
   }
 
   private static String url() {
@@ -114,6 +117,11 @@ class RerankApiTest {
     String[] reply =
         (fault.isEmpty() ? "200 " + (tei ? results : "{'results':" + results + "}") : fault)
             .split(" ", 2);
+    if (documents.size() > documentsMax) {
+      reply = new String[] {"500", "{'error':'input is too large to process'}"};
+    } else if (reply[0].equals("429")) {
+      exchange.getResponseHeaders().set("Retry-After", "60");
+    }
     try (exchange) {
       exchange.sendResponseHeaders(Integer.parseInt(reply[0]), 0);
       exchange.getResponseBody().write(reply[1].replace('\'', '"').getBytes(UTF_8));
@@ -158,6 +166,18 @@ class RerankApiTest {
 
   private static List<String> ids(JsonNode answer) {
     return answer.findValuesAsText("id");
+  }
+
+  @Test
+  void aServiceMayAnswerAsVoyageDoesRefuseManyDocumentsAndAskForAPause() {
+    create(remote("service"), "", growing(5));
+    fault = "200 {'data':[{'index':0,'relevance_score':0.9}]}";
+    assertThat(ids(search("'k':1,'rerank':1"))).containsExactly("0");
+    fault = "429 {}";
+    assertThat(send("POST ~/search", "{'text':'cat','rerank':true}").header("Retry-After")).contains("60");
+    fault = "";
+    documentsMax = 2;
+    assertThat(ids(search("'rerank':true"))).containsExactly("4", "3", "2", "1", "0");
   }
 
   @Test

@@ -18,7 +18,7 @@ record QdrantDialect(Limits limits) implements Dialect {
   public Answer error(VecraftException e, String requestId, long nanos) {
     QdrantErrors.Told told = QdrantErrors.told(e);
     JsonOut out = new JsonOut().object().object("status").text("error", told.text()).endObject();
-    return Answer.error(told.httpStatus(), Envelopes.end(out, nanos));
+    return Answer.error(told.httpStatus(), Envelopes.end(out, nanos), e.retryAfterS());
   }
 
   @Override

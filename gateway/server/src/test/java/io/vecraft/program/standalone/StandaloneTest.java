@@ -146,6 +146,7 @@ class StandaloneTest {
 
     try (var server = Standalone.start(config().acceptLoss(true).build())) {
       int left = records(server, records);
+      assertThat(send(server, "/readyz", b -> {}).statusCode()).isEqualTo(200);
       assertThat(left)
           .as("what is before the damage stays, what is behind it is lost")
           .isBetween(1, records - 1);
@@ -157,7 +158,7 @@ class StandaloneTest {
       assertThat(post(server, "/v1/collections/c/vectors", record).statusCode()).isEqualTo(200);
     }
     // The loss is recorded: it need not be accepted again.
-    try (var server = Standalone.start(config().build())) {
+    try (var server = Standalone.start(config().build())) { assertThat(send(server, "/readyz", b -> {}).statusCode()).isEqualTo(200);
       // Strong: an eventual read may still be ahead of the replay that follows a start.
       var record =
           send(

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.LogWriter;
+import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.catalog.Blanks;
 import io.vecraft.journal.catalog.ErasurePlace;
 import io.vecraft.journal.catalog.Erasures;
@@ -23,7 +24,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * One pass of some erasures over the archive of a database. Objects with records are blanked under
- * their old names, so bases, marks and snapshots stay valid. Checkpoints are deleted.
+ * their old names, so bases, marks and snapshots stay valid. Checkpoints are deleted, and so are
+ * the earlier versions that a bucket has kept of both.
  *
  * <p>It may end anywhere and be repeated. Not thread-safe.
  */
@@ -36,6 +38,7 @@ public final class ErasurePass {
   private final Set<String> clean;
   private final Runnable progress;
   private final Findings findings;
+  private final ErasedVersions versions;
   private final Set<String> rewritten = new HashSet<>();
 
   /**
@@ -52,6 +55,7 @@ public final class ErasurePass {
     this.blanks = Blanks.of(erasures);
     this.clean = clean;
     this.progress = progress;
+    this.versions = new ErasedVersions(archive, erasures, clean, progress);
     this.findings = new Findings(ErasurePlace.ARCHIVE, erasures.all());
   }
 
@@ -76,6 +80,9 @@ public final class ErasurePass {
         arePending,
         (name, ids) ->
             findings.waiting(ids, "the checkpoint %s may have erased contents".formatted(name), 0));
+    if (!findings.concernAll()) {
+      inspectVersions(arePending);
+    }
     if (arePending && !findings.concernAll()) {
       objects
           .abandoned()
@@ -130,13 +137,35 @@ public final class ErasurePass {
     }
     checkpoints(true, (name, _) -> archive.store().delete(name));
     objects.abandoned().forEach(archive.store()::delete);
+    versions.forEach(true, (version, _) -> version.deletion().run());
 
     return findings.list();
   }
 
+  private void inspectVersions(boolean arePending) {
+    try {
+      versions.forEach(
+          arePending,
+          (version, ids) ->
+              findings.waiting(
+                  ids,
+                  "an earlier version of the object %s may have erased contents"
+                      .formatted(version.name()),
+                  0));
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.REFUSED) {
+        throw e;
+      }
+      findings.blocked(e.getMessage());
+    }
+  }
+
   private List<String> withWrites() {
-    return objects.withRecords(
-        partition -> partition != Partitions.SYSTEM && partition != Partitions.AUDIT);
+    return objects.withRecords(ErasurePass::hasWrites);
+  }
+
+  static boolean hasWrites(int partition) {
+    return partition != Partitions.SYSTEM && partition != Partitions.AUDIT;
   }
 
   private Optional<LogObject> read(String name) {
@@ -201,7 +230,7 @@ public final class ErasurePass {
     }
   }
 
-  private static List<String> ids(Erasures some) {
+  static List<String> ids(Erasures some) {
     return some.all().stream().map(one -> one.getErase().getId()).toList();
   }
 }

@@ -1,10 +1,13 @@
 package io.vecraft.journal.catalog;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,11 @@ import java.util.stream.Collectors;
 public final class CollectionHistory {
   /** The names of each collection, by the timestamp from which on it had them. */
   private final Map<Long, NavigableMap<Long, String>> names = new HashMap<>();
+
+  /** Every name and alias that a collection has had. */
+  private final SetMultimap<Long, String> everyName = HashMultimap.create();
+
+  private final SetMultimap<String, Long> bearers = HashMultimap.create();
 
   /** Has only the collections; where their shards are is of no interest here. */
   private Catalog catalog = Catalog.empty(new Partitions(1));
@@ -54,6 +62,9 @@ public final class CollectionHistory {
     }
     for (CollectionState now : catalog.collections()) {
       if (now.getSchemaStamp() == record.getStamp()) {
+        everyName.put(now.getId(), now.getDefinition().getName());
+        everyName.putAll(now.getId(), now.getAliasesList());
+        everyName.get(now.getId()).forEach(name -> bearers.put(name, now.getId()));
         names
             .computeIfAbsent(now.getId(), id -> new TreeMap<>())
             .put(record.getStamp(), now.getDefinition().getName());
@@ -97,6 +108,16 @@ public final class CollectionHistory {
     return Optional.ofNullable(names.get(collection))
         .map(all -> all.floorEntry(stamp))
         .map(Map.Entry::getValue);
+  }
+
+  /** The other collections that have had one of its names or aliases, the newest first. */
+  public List<Long> namesakes(long collection) {
+    return everyName.get(collection).stream()
+        .flatMap(name -> bearers.get(name).stream())
+        .filter(id -> id != collection)
+        .distinct()
+        .sorted(Comparator.reverseOrder())
+        .toList();
   }
 
   /** Whether the records that were added have dropped the collection. */

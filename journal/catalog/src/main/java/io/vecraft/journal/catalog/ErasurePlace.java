@@ -38,11 +38,6 @@ public interface ErasurePlace {
    */
   List<ErasureFinding> inspect(Erasures erasures);
 
-  /** The copies of this place that no erasure reaches, each as a phrase. It does no I/O. */
-  default List<String> outside() {
-    return List.of();
-  }
-
   /** A finding that goes away by itself. */
   static ErasureFinding waiting(PendingErasure erasure, String place, String detail) {
     return ErasureFinding.newBuilder()

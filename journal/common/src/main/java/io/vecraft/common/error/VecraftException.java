@@ -17,13 +17,14 @@ public final class VecraftException extends RuntimeException {
   private final long sessionStamp;
   private final boolean progress;
   private final int embedded;
+  private final long pauseMs;
 
   public VecraftException(ErrorCode code, String message) {
     this(code, message, "");
   }
 
   public VecraftException(ErrorCode code, String message, String field) {
-    this(code, message, field, 0, false, 0);
+    this(code, message, field, 0, false, 0, 0);
   }
 
   private VecraftException(
@@ -32,7 +33,8 @@ public final class VecraftException extends RuntimeException {
       String field,
       long sessionStamp,
       boolean progress,
-      int embedded) {
+      int embedded,
+      long pauseMs) {
     super(message, null, false, false);
     this.code = code;
     this.reason = message;
@@ -40,6 +42,7 @@ public final class VecraftException extends RuntimeException {
     this.sessionStamp = sessionStamp;
     this.progress = progress;
     this.embedded = embedded;
+    this.pauseMs = pauseMs;
   }
 
   public ErrorCode code() {
@@ -73,12 +76,13 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error about another field. */
   public VecraftException about(String otherField) {
-    return new VecraftException(code, reason, otherField, sessionStamp, progress, embedded);
+    return new VecraftException(
+        code, reason, otherField, sessionStamp, progress, embedded, pauseMs);
   }
 
   /** The same error, which tells of the data at that stamp. */
   public VecraftException inSession(long stamp) {
-    return new VecraftException(code, reason, field, stamp, progress, embedded);
+    return new VecraftException(code, reason, field, stamp, progress, embedded, pauseMs);
   }
 
   /** Whether the request has come nearer to its end, so that a client should keep repeating it. */
@@ -88,7 +92,7 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error, which {@link #hasProgress}. */
   public VecraftException withProgress() {
-    return new VecraftException(code, reason, field, sessionStamp, true, embedded);
+    return new VecraftException(code, reason, field, sessionStamp, true, embedded, pauseMs);
   }
 
   /** The passages, or whole texts, that were embedded since the request's previous attempt. */
@@ -98,7 +102,23 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error after so many were {@link #embedded}, which is progress. */
   public VecraftException withEmbedded(int count) {
-    return new VecraftException(code, reason, field, sessionStamp, progress || count > 0, count);
+    return new VecraftException(
+        code, reason, field, sessionStamp, progress || count > 0, count, pauseMs);
+  }
+
+  /** How long a client should wait before it repeats the request; 0 if that is unknown. */
+  public long pauseMs() {
+    return pauseMs;
+  }
+
+  /** The same in whole seconds, and at least one. */
+  public long retryAfterS() {
+    return Math.max(1, Math.ceilDiv(pauseMs, 1_000));
+  }
+
+  /** The same error with the pause that a service has asked for. */
+  public VecraftException withPause(long millis) {
+    return new VecraftException(code, reason, field, sessionStamp, progress, embedded, millis);
   }
 
   @Override

@@ -7,8 +7,12 @@ import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +33,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
@@ -53,6 +58,9 @@ public final class S3Store implements ObjectStore {
   private static final int CONFLICT = 409;
   private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
+
+  private static final String VERSION_RIGHTS =
+      "allow s3:ListBucketVersions, s3:GetObjectVersion and s3:DeleteObjectVersion";
 
   private static final AtomicBoolean WARNED_OF_VERSIONS = new AtomicBoolean();
 
@@ -257,6 +265,97 @@ public final class S3Store implements ObjectStore {
               + " rule has NoncurrentVersionExpiration and ExpiredObjectDeleteMarker",
           location);
     }
+  }
+
+  @Override
+  public List<EarlierVersion> earlierVersions(String folder) {
+    String prefix = location.key(folder) + SEPARATOR;
+    var earlier = new ArrayList<EarlierVersion>();
+    boolean listed = call(folder, "cannot be listed", () -> listVersions(prefix, earlier));
+    if (!listed && call(folder, "cannot be listed", () -> hasVersions(prefix))) {
+      throw new StoreException(
+          Kind.REFUSED,
+          "the bucket of %s keeps earlier versions of objects, and does not list them: %s"
+              .formatted(location, VERSION_RIGHTS));
+    }
+    return earlier;
+  }
+
+  /** Returns false if the store does not know this call, or does not permit it. */
+  private boolean listVersions(String prefix, List<EarlierVersion> earlier) {
+    boolean any = false;
+    try {
+      for (ObjectVersion version :
+          client
+              .listObjectVersionsPaginator(r -> r.bucket(location.bucket()).prefix(prefix))
+              .versions()) {
+        any = true;
+        if (Boolean.FALSE.equals(version.isLatest())) {
+          earlier.add(earlierVersion(version.key(), version.versionId()));
+        }
+      }
+      return any;
+    } catch (AwsServiceException e) {
+      if (any || (e.statusCode() >= SERVER_ERROR && e.statusCode() != NOT_IMPLEMENTED)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Asks for a recent object, because one from before the versions may name none. */
+  private boolean hasVersions(String prefix) {
+    return client.listObjectsV2(r -> r.bucket(location.bucket()).prefix(prefix)).contents().stream()
+        .max(
+            Comparator.comparing(
+                object -> Objects.requireNonNullElse(object.lastModified(), Instant.MIN)))
+        .filter(object ->
+            client.headObject(r -> r.bucket(location.bucket()).key(object.key())).versionId()
+                != null)
+        .isPresent();
+  }
+
+  private EarlierVersion earlierVersion(String key, String id) {
+    String name = key.substring(location.key("").length());
+    return new EarlierVersion(
+        name,
+        id,
+        () ->
+            onVersion(
+                name,
+                "read",
+                () ->
+                    client
+                        .getObjectAsBytes(r -> r.bucket(location.bucket()).key(key).versionId(id))
+                        .asByteArray()),
+        () ->
+            onVersion(
+                name,
+                "deleted",
+                () ->
+                    client.deleteObject(r -> r.bucket(location.bucket()).key(key).versionId(id))));
+  }
+
+  private <T> T onVersion(String name, String verb, Supplier<T> action) {
+    String what = "has an earlier version that cannot be " + verb;
+    return call(
+        name,
+        what,
+        () -> {
+          try {
+            return action.get();
+          } catch (AwsServiceException e) {
+            // For a locked version AWS answers 403, and MinIO 400.
+            if (e.statusCode() > FORBIDDEN) {
+              throw e;
+            }
+            throw new StoreException(
+                Kind.REFUSED,
+                "%s/%s %s: %s; lift its Object Lock or wait for the end of it, and %s"
+                    .formatted(location, name, what, reason(e), VERSION_RIGHTS),
+                e);
+          }
+        });
   }
 
   private <T> T call(String name, String what, Supplier<T> action) {

@@ -146,6 +146,26 @@ public final class EncryptedStore implements ObjectStore {
     return store.unfinished(folder);
   }
 
+  /** A version of a key that has been retired is returned empty, as a damaged one is. */
+  @Override
+  public List<EarlierVersion> earlierVersions(String folder) {
+    return store.earlierVersions(folder).stream()
+        .map(version ->
+            new EarlierVersion(
+                version.name(),
+                version.id(),
+                () -> {
+                  byte[] object = version.content().get();
+                  try {
+                    return opened(version.name(), object).orElse(new byte[0]);
+                  } catch (StoreException _) {
+                    return new byte[0];
+                  }
+                },
+                version.deletion()))
+        .toList();
+  }
+
   @Override
   public List<String> folders(String folder) {
     return store.folders(folder);

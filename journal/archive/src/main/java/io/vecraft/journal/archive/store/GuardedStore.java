@@ -50,6 +50,11 @@ public record GuardedStore(ObjectStore store, Runnable guard) implements ObjectS
   }
 
   @Override
+  public List<EarlierVersion> earlierVersions(String folder) {
+    return permitted().earlierVersions(folder);
+  }
+
+  @Override
   public Optional<String> key() {
     return permitted().key();
   }

@@ -2,6 +2,7 @@ package io.vecraft.journal.archive.store;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A store of objects by name. Names are made of letters, digits, {@code -}, {@code _} and {@code
@@ -40,6 +41,18 @@ public interface ObjectStore extends AutoCloseable {
 
   /** Names of the temporary files in a folder: of writes in progress, and of crashed ones. */
   default List<String> unfinished(String folder) {
+    return List.of();
+  }
+
+  /** What a bucket with versions has kept of an object that was replaced or deleted. */
+  record EarlierVersion(String name, String id, Supplier<byte[]> content, Runnable deletion) {}
+
+  /**
+   * The earlier versions of all objects below a folder.
+   *
+   * @throws StoreException {@code REFUSED} if the store keeps versions, and does not list them
+   */
+  default List<EarlierVersion> earlierVersions(String folder) {
     return List.of();
   }
 

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -37,26 +36,23 @@ final class SegmentReader {
   private final FileAccess files;
   private final Supplier<SegmentView> view;
   private final LongSupplier lastOffset;
-  private final ConcurrentSkipListSet<String> damage;
+  private final ConcurrentSkipListSet<String> damage = new ConcurrentSkipListSet<>();
 
   /**
    * A reader of a store.
    *
    * @param view the segments now
    * @param lastOffset the last readable offset now
-   * @param losses that were accepted when the store was opened, one line each
    */
   SegmentReader(
       SegmentSettings settings,
       FileAccess files,
       Supplier<SegmentView> view,
-      LongSupplier lastOffset,
-      Collection<String> losses) {
+      LongSupplier lastOffset) {
     this.settings = settings;
     this.files = files;
     this.view = view;
     this.lastOffset = lastOffset;
-    this.damage = new ConcurrentSkipListSet<>(losses);
   }
 
   /** See {@link SegmentStore#read}. */
@@ -141,7 +137,7 @@ final class SegmentReader {
     return found;
   }
 
-  /** Known damage and accepted losses, one line each. */
+  /** Known damage, one line each. */
   List<String> damage() {
     return List.copyOf(damage);
   }

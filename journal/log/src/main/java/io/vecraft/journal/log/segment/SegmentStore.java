@@ -74,8 +74,7 @@ public final class SegmentStore implements AutoCloseable {
     this.flushedOffset = writtenOffset;
     this.lossIncarnation =
         recovered.losses().stream().mapToLong(Salvage::incarnationOf).max().orElse(0);
-    this.reader =
-        new SegmentReader(settings, files, () -> view, () -> flushedOffset, recovered.losses());
+    this.reader = new SegmentReader(settings, files, () -> view, () -> flushedOffset);
   }
 
   /** A store and the state after its last record. */
@@ -400,7 +399,7 @@ public final class SegmentStore implements AutoCloseable {
     return reader.scrub();
   }
 
-  /** Known damage and accepted losses, one line each. */
+  /** Known damage, one line each. A loss that was accepted is settled, and not among them. */
   public List<String> damage() {
     return reader.damage();
   }

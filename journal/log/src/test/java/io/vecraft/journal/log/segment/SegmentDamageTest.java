@@ -233,8 +233,7 @@ final class SegmentDamageTest {
                     : writer.store.read(1, Integer.MAX_VALUE, Long.MAX_VALUE);
             assertThat(kept).as("%s byte %d", path, at).isEqualTo(records.subList(0, kept.size()));
             if (kept.size() < records.size()) {
-              assertThat(writer.store.damage())
-                  .anyMatch(line -> line.startsWith("incarnation 1: "));
+              assertThat(writer.store.damage()).isEmpty();
               assertThat(writer.store.lossIncarnation()).isEqualTo(1);
               assertThat(damaged.contents().keySet())
                   .anyMatch(p -> p.toString().contains("damaged"));
