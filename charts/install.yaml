@@ -55,14 +55,18 @@ rules:
   # The controller can move from its Deployment to the operator.
   - apiGroups: [apps]
     resources: [deployments]
-    verbs: [list, watch, create, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
+  # A Pod gets the zone of its node as an annotation.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list, delete]
+    verbs: [list, patch, delete]
   # Services and policies of removed dedicated nodes.
   - apiGroups: [""]
     resources: [services]
-    verbs: [list, watch, create, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, list, watch, create, patch]
@@ -74,10 +78,10 @@ rules:
     verbs: [list, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [list, watch, create, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
-    verbs: [list, watch, create, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [monitoring.coreos.com]
     resources: [servicemonitors]
     verbs: [get, create, patch]
@@ -235,3 +239,30 @@ spec:
           emptyDir:
             medium: Memory
             sizeLimit: 32Mi
+---
+# Kubernetes adds these rights to its roles view, edit and admin.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: vecraft-operator-view
+  labels:
+    app.kubernetes.io/name: vecraft-operator
+    app.kubernetes.io/instance: vecraft-operator
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+rules:
+  - apiGroups: [vecraft.io]
+    resources: [vecraftclusters, vecraftclusters/scale, collections, journalpartitions, vecraftsnapshots, vecraftsnapshotschedules, apikeys, accesspolicies]
+    verbs: [get, list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: vecraft-operator-edit
+  labels:
+    app.kubernetes.io/name: vecraft-operator
+    app.kubernetes.io/instance: vecraft-operator
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+rules:
+  - apiGroups: [vecraft.io]
+    resources: [vecraftclusters, vecraftclusters/scale, collections, journalpartitions, vecraftsnapshots, vecraftsnapshotschedules, apikeys, accesspolicies]
+    verbs: [create, update, patch, delete, deletecollection]

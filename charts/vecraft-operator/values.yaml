@@ -12,6 +12,10 @@ replicas: 1
 # Namespaces to watch; none: all, which requires a ClusterRole.
 watchNamespaces: []
 
+# Whether the roles view, edit and admin of Kubernetes cover the resources of Vecraft. That needs ClusterRoles,
+# so by default they do only without watchNamespaces.
+userRoles: null
+
 # DNS domain of the Kubernetes cluster.
 clusterDomain: cluster.local
 

@@ -34,7 +34,10 @@ def test_a_failing_service_holds_back_only_texts(shop, service):
     assert shop.present() == first
     shop.sql("UPDATE t SET vis = 'private' WHERE id = 1; DELETE FROM t WHERE id IN (2, 4)")
     until(lambda: shop.position().get("waiting") == 2)
-    assert {id: r["metadata"]["vis"] for id, r in shop.present().items()} == {"1": "private", "3": "public"}
+    assert {id: r["metadata"]["vis"] for id, r in shop.present().items()} == {
+        "1": "private",
+        "3": "public",
+    }
     with pytest.raises(DeadlineExceededError):
         shop.client.wait_for_lsn(shop.name, lsn, timeout=0)
     assert shop.position()["refused"] == 0
@@ -58,7 +61,9 @@ def test_a_service_is_left_alone_as_long_as_it_asks(shop, service):
     shop.follow(*service.options())
     shop.wait()
     service.fail(limited(6))
-    answer = shop.server.http.post(f"{shop.path}/search", json={"text": "a"}, headers={"X-Timeout-Ms": "5000"})
+    answer = shop.server.http.post(
+        f"{shop.path}/search", json={"text": "a"}, headers={"X-Timeout-Ms": "5000"}
+    )
     assert (answer.status_code, answer.headers["Retry-After"]) == (503, "6")
     service.times.clear()
     shop.sql("UPDATE t SET body = 'new'")

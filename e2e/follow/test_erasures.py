@@ -8,7 +8,9 @@ pytestmark = pytest.mark.filterwarnings("ignore:rows that")
 
 
 def erase(shop, headers=None, **what):
-    erasure = shop.server.call("POST", "/v1/erasures", {"collection": shop.name, **what}, headers=headers)
+    erasure = shop.server.call(
+        "POST", "/v1/erasures", {"collection": shop.name, **what}, headers=headers
+    )
     assert "collection_followed" in [warning["code"] for warning in erasure["warnings"]]
     assert "followed table" in erasure["outside"][0]
 
@@ -36,7 +38,9 @@ def test_an_erased_record_returns_only_when_its_row_changes(shop):
 
 
 def test_a_tenant_that_is_erased_while_the_follower_is_stopped_stays_erased(shop):
-    shop.sql("CREATE TABLE t (id int PRIMARY KEY, org text); INSERT INTO t VALUES (1, 'a'), (2, 'b')")
+    shop.sql(
+        "CREATE TABLE t (id int PRIMARY KEY, org text); INSERT INTO t VALUES (1, 'a'), (2, 'b')"
+    )
     shop.follow("--tenant-column", "org")
     shop.wait()
     shop.stop()

@@ -115,7 +115,11 @@ def test_transfers_keep_their_sum_and_their_commits_while_everything_fails(progr
         assert confirmed <= set(inserted) and "is refused" not in shop.log()
         positions = shop.client.history(f"{shop.name}-follow", "position")
         assert "as_of" not in positions[-1].metadata, "the history begins with the first scan"
-        moments = {entry.metadata["as_of"]: entry.metadata["timeline"] for entry in positions if "as_of" in entry.metadata}
+        moments = {
+            entry.metadata["as_of"]: entry.metadata["timeline"]
+            for entry in positions
+            if "as_of" in entry.metadata
+        }
         print(f"{len(moments)} moments, {len(inserted)} transfers")
         assert len(moments) > 10 and len(inserted) > 50
         # A failover loses the commits that did not wait for the standby.

@@ -14,7 +14,9 @@ from program import free_port, until
 TABLE = "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)"
 
 
-@pytest.mark.parametrize("how", [signal.SIGTERM, pytest.param(signal.SIGKILL, marks=pytest.mark.last_tier)])
+@pytest.mark.parametrize(
+    "how", [signal.SIGTERM, pytest.param(signal.SIGKILL, marks=pytest.mark.last_tier)]
+)
 def test_an_lsn_of_the_former_timeline_confirms_nothing(private_shop, programs, how):
     shop = private_shop
     shop.sql(TABLE)
@@ -32,7 +34,7 @@ def test_an_lsn_of_the_former_timeline_confirms_nothing(private_shop, programs, 
         shop.url = standby.url(shop.name)
         shop.sql("INSERT INTO t VALUES (5)")
         lsn = shop.lsn()
-        shop.command("wait", "--lsn", lsn, "--timeout-s", 1, code=1)
+        shop.command("wait", "--lsn", lsn, "--timeout-s", 1, code=5)
         with pytest.raises(DeadlineExceededError):
             shop.client.wait_for_lsn(shop.name, lsn, timeout=0.1)
         shop.follow()
@@ -67,6 +69,10 @@ def test_changes_of_nested_types_are_copied_and_conditions_beyond_the_row_have_a
     shop.follow("--where", "lower('select') <> '' AND NOW () > '2020-01-01'")
     shop.wait()
     assert "--where has NOW," in shop.position()["warning"]
-    for change in ("a RENAME VALUE 'staff' TO 'team'", "b RENAME VALUE 'staff' TO 'team'", "c DROP ATTRIBUTE y"):
+    for change in (
+        "a RENAME VALUE 'staff' TO 'team'",
+        "b RENAME VALUE 'staff' TO 'team'",
+        "c DROP ATTRIBUTE y",
+    ):
         shop.sql(f"ALTER TYPE {change}")
         shop.assert_equal()

@@ -1,9 +1,7 @@
 """Which records the rows of a table become."""
 
-import http.server
 import json
 import re
-import threading
 from contextlib import closing
 from decimal import Decimal
 

@@ -28,7 +28,17 @@ def test_keys_of_the_usual_types_in_a_table_that_is_partitioned_by_time(shop, mo
     shop.sql("DELETE FROM t WHERE n > 2; UPDATE t SET mail = 'a@B', n = 1.5")
     [id] = shop.records()
     time = "2026-03-01T11:00:00.5+00:00"
-    assert json.loads(id) == [time, "infinity", "ab", "a@B", "1.5", "ok", "t", "10.0.0.1", "\\x6869"]
+    assert json.loads(id) == [
+        time,
+        "infinity",
+        "ab",
+        "a@B",
+        "1.5",
+        "ok",
+        "t",
+        "10.0.0.1",
+        "\\x6869",
+    ]
     shop.sql("""ALTER TYPE "a mood" RENAME VALUE 'ok' TO 'fine'""")
     assert list(shop.records()) == [id.replace("ok", "fine")]
     assert shop.position()["refused"] == 0
@@ -73,7 +83,8 @@ def test_a_tenant_outside_the_key_needs_no_index_in_any_partition(shop):
 def test_the_recipe_of_the_manual_for_a_record_of_several_tables(shop):
     shop.sql("""
         CREATE TABLE categories (id int PRIMARY KEY, name text);
-        CREATE TABLE products (id int PRIMARY KEY, title text, category_id int REFERENCES categories);
+        CREATE TABLE products (
+            id int PRIMARY KEY, title text, category_id int REFERENCES categories);
         INSERT INTO categories VALUES (1, 'shoes'), (2, 'hats');
         INSERT INTO products VALUES (1, 'red', 1), (2, 'blue', NULL)""")
     [recipe] = re.findall(r"```sql\n(.*?)```", (HOME / "docs/postgres.md").read_text(), re.S)

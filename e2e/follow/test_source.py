@@ -23,7 +23,9 @@ def test_the_follower_confirms_no_commit_and_its_slot_still_advances(private_sho
     shop.postgres.configure(synchronous_standby_names="ANY 1 (*)")
     with ThreadPoolExecutor() as threads:
         try:
-            order = threads.submit(shop.sql, "SET synchronous_commit = on; INSERT INTO orders VALUES (7)")
+            order = threads.submit(
+                shop.sql, "SET synchronous_commit = on; INSERT INTO orders VALUES (7)"
+            )
             until(lambda: shop.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
             for _ in range(3):
                 shop.sql("UPDATE t SET body = body || '!'; SELECT pg_switch_wal()")
@@ -47,7 +49,7 @@ def test_slots_and_publications_of_other_programs_stay(shop):
     shop.sql(f"INSERT INTO orders VALUES (1); ALTER PUBLICATION {name} ADD TABLE t")
     position = shop.slot("confirmed_flush_lsn")
     assert "Choose another name" in shop.refusal()
-    shop.command("drop", "--slot", name, code=1)
+    shop.command("drop", "--slot", name, code=3)
     assert shop.slot("confirmed_flush_lsn") == position
     assert shop.server.http.get(shop.path).status_code == 404
 

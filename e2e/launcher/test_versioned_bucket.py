@@ -39,7 +39,12 @@ def s3(method, url, body="", *headers):
     command += ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{USER}:{PASSWORD}"]
     md5 = base64.b64encode(hashlib.md5(body.encode()).digest()).decode()
     sha256 = hashlib.sha256(body.encode()).hexdigest()
-    for header in (*headers, "Content-Type: text/xml", f"Content-MD5: {md5}", f"x-amz-content-sha256: {sha256}"):
+    for header in (
+        *headers,
+        "Content-Type: text/xml",
+        f"Content-MD5: {md5}",
+        f"x-amz-content-sha256: {sha256}",
+    ):
         command += ["-H", header]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr

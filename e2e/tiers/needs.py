@@ -17,6 +17,9 @@ class Need(enum.Enum):
     ENGINE = "no container engine answers (start Docker, or set DOCKER_HOST)"
     CURL = "curl is not installed"
     CHROMIUM = "there is no Chromium (install it, or name it or Chrome in VECRAFT_CHROMIUM)"
+    ARGOCD = "there is no argocd (install it, or name the program in VECRAFT_ARGOCD)"
+    HELM = "there is no Helm 4 (install it, or name the program in VECRAFT_HELM)"
+    REDIS_SERVER = "there is no Redis (install it, or name the program in VECRAFT_REDIS_SERVER)"
     NPM = "npm is not installed"
     PGBOUNCER = "there is no PgBouncer (install it, or name the program in VECRAFT_PGBOUNCER)"
     POSTGRES = "there is no PostgreSQL (install it, or name its folder bin in VECRAFT_POSTGRES)"
@@ -26,7 +29,8 @@ class Need(enum.Enum):
             return bool(postgres_folders())
         if self is Need.ENGINE:
             return _engine_answers()
-        return shutil.which(os.environ.get(f"VECRAFT_{self.name}") or self.name.lower()) is not None
+        usual = self.name.lower().replace("_", "-")
+        return shutil.which(os.environ.get(f"VECRAFT_{self.name}") or usual) is not None
 
 
 def postgres_folders() -> list[Path]:

@@ -88,7 +88,7 @@ FROM_OUTSIDE = (
     Suite("follow", Tier.CI, (Need.POSTGRES, Need.PGBOUNCER), in_memory=True),
     Suite("examples", Tier.CI, (Need.CURL,), in_memory=True),
     Suite("compat", Tier.CI, in_memory=True),
-    Suite("kubernetes", Tier.CI, (Need.ENGINE,), Lane.CLUSTER),
+    Suite("kubernetes", Tier.CI, (Need.ENGINE, Need.MINIO), Lane.CLUSTER),
     Suite("older-clients", Tier.ALL, in_memory=True),
     Suite("api", Tier.ALL, in_memory=True),
     Suite("integrations", Tier.ALL, (Need.NPM,), in_memory=True),
@@ -114,7 +114,9 @@ def named(name: str, tier: Tier) -> list[Suite]:
 
 def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
     if suite.target == "kubernetes" and tier >= Tier.ALL:
-        return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CHROMIUM))
+        return replace(
+            suite, needs=(*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
+        )
     if suite.target == "launcher" and tier is Tier.ALL:
         return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CURL))
     return suite

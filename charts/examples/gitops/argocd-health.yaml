@@ -1,6 +1,7 @@
 # Health checks for Argo CD. This is a patch, so that the other settings in argocd-cm stay:
 #   kubectl -n argocd patch configmap argocd-cm --type merge --patch-file argocd-health.yaml
-# A resource is healthy when its condition Ready is true for the current specification.
+# A resource is healthy when its condition Ready is true for the current specification. The operator adds Stalled
+# or Reconciling, always as true, while another condition fails, such as Applied or ArchiveReady.
 data:
   resource.customizations.health.vecraft.io_VecraftCluster: &health |
     local health = {status = "Progressing", message = "waiting for the operator"}
@@ -11,16 +12,19 @@ data:
       health.message = "the operator has not seen the change yet"
       return health
     end
+    local conditions = {}
     for _, condition in ipairs(obj.status.conditions) do
-      if condition.type == "Ready" then
-        health.message = condition.message
-        if condition.status == "True" then
-          health.status = condition.reason == "Paused" and "Suspended" or "Healthy"
-        elseif condition.reason == "Failed" or condition.reason == "Refused"
-            or condition.reason == "Conflict" or condition.reason == "Owned" then
-          health.status = "Degraded"
-        end
-      end
+      conditions[condition.type] = condition
+    end
+    local deciding = conditions.Stalled or conditions.Reconciling or conditions.Ready
+    if deciding == nil then
+      return health
+    end
+    health.message = deciding.message
+    if deciding.type == "Stalled" then
+      health.status = "Degraded"
+    elseif deciding.type == "Ready" and deciding.status == "True" then
+      health.status = (deciding.reason == "Paused" or deciding.reason == "Stopped") and "Suspended" or "Healthy"
     end
     return health
   resource.customizations.health.vecraft.io_Collection: *health

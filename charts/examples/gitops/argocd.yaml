@@ -34,8 +34,11 @@ spec:
     server: https://kubernetes.default.svc
     namespace: search
   syncPolicy:
-    automated: {prune: false, selfHeal: true}
+    # A pruned resource keeps its data, unless its deletionPolicy is Delete.
+    automated: {prune: true, selfHeal: true}
     syncOptions: [CreateNamespace=true, ServerSideApply=true]
     retry:
-      limit: -1
+      # While Argo CD retries a commit, it applies no later one.
+      limit: 5
+      refresh: true
       backoff: {duration: 10s, factor: 2, maxDuration: 3m}

@@ -45,22 +45,21 @@ metadata:
 spec:
   interval: 10m
   path: ./vecraft
-  prune: false
+  prune: true
   wait: true
   timeout: 10m
   targetNamespace: search
   sourceRef: {kind: GitRepository, name: deployment}
-  # Without these, Flux considers a resource ready as soon as it is applied.
   healthCheckExprs:
     - apiVersion: vecraft.io/v1alpha1
       kind: VecraftCluster
       current: &current >-
         has(status.observedGeneration) && status.observedGeneration == metadata.generation &&
-        status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+        status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') &&
+        !status.conditions.exists(c, c.type in ['Stalled', 'Reconciling'])
       failed: &failed >-
         has(status.observedGeneration) && status.observedGeneration == metadata.generation &&
-        status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' &&
-        c.reason in ['Failed', 'Refused', 'Conflict', 'Owned'])
+        status.conditions.exists(c, c.type == 'Stalled')
     - apiVersion: vecraft.io/v1alpha1
       kind: Collection
       current: *current

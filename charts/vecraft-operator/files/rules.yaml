@@ -249,3 +249,32 @@ groups:
         annotations:
           summary: The gateways of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} cannot read the keys of issuer {{ $labels.issuer }}
           description: Tokens with a new key are refused, and after a day all its tokens. The logs of the gateways name the reason.
+      - alert: VecraftEarlierDatabase
+        expr: max by (namespace, name) (vecraft_operator_stalled{reason="EarlierDatabase"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Cluster {{ $labels.namespace }}/{{ $labels.name }} began empty, although its archive has an earlier database
+          description: Its condition ArchiveReady names that database, and says how to restore it.
+      - alert: VecraftResourceStalled
+        expr: max by (namespace, kind, name, reason) (vecraft_operator_stalled{reason!="EarlierDatabase"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is stalled ({{ $labels.reason }})'
+          description: Its condition Stalled says what to do.
+      - alert: VecraftNamespaceNotServed
+        expr: max by (watched) (vecraft_operator_namespace_missing) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The operator cannot watch the namespace {{ $labels.watched }}
+          description: Create the namespace and apply the chart again, or remove it from watchNamespaces.
+      - alert: VecraftOperatorSilent
+        expr: >-
+          sum(increase(vecraft_operator_reconcile_seconds_count[1d])) > 0
+          unless sum(increase(vecraft_operator_reconcile_seconds_count[10m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The operator has reconciled nothing for ten minutes
+          description: Clusters keep serving, but changes, schedules and renewals of certificates wait. Look at the operator's Pod.

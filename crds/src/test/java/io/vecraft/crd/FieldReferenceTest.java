@@ -37,7 +37,15 @@ class FieldReferenceTest {
 
   /** Kubernetes documents these types itself. */
   private static final Set<String> OF_KUBERNETES =
-      Set.of("resources", "affinity", "tolerations", "env", "imagePullSecrets", "conditions");
+      Set.of(
+          "resources",
+          "affinity",
+          "tolerations",
+          "env",
+          "imagePullSecrets",
+          "volumes",
+          "volumeMounts",
+          "conditions");
 
   private final Map<String, JsonNode> shared = new LinkedHashMap<>();
 

@@ -31,14 +31,14 @@ class GeneratedDefinitionsTest {
             "vecraftsnapshotschedules.vecraft.io-v1.yml");
     if (Boolean.getBoolean("vecraft.update")) {
       for (String name : made) {
-        Files.writeString(KEPT.resolve(name), Files.readString(MADE.resolve(name)));
+        Files.writeString(KEPT.resolve(name), Definitions.finished(MADE.resolve(name)));
       }
     }
     assertThat(names(KEPT)).isEqualTo(made);
     for (String name : made) {
       assertThat(KEPT.resolve(name))
           .as("run this test with -Dvecraft.update=true and commit what it writes")
-          .hasSameTextualContentAs(MADE.resolve(name));
+          .hasContent(Definitions.finished(MADE.resolve(name)));
     }
   }
 

@@ -1,4 +1,4 @@
-# the operator sets the labels app.kubernetes.io/*
+# the operator sets the labels app.kubernetes.io/name, instance
 apiVersion: vecraft.io/v1alpha1
 kind: VecraftCluster
 metadata: {name: bad}

@@ -3,6 +3,7 @@ package io.vecraft.crd.access;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 
 /**
@@ -15,7 +16,8 @@ import java.util.List;
 public record AccessPolicyStatus(
     @JsonPropertyDescription("Generation of the specification that the last pass processed.")
         long observedGeneration,
-    @JsonPropertyDescription("Ready.") List<ConditionState> conditions) {
+    @JsonPropertyDescription("Ready.") List<ConditionState> conditions)
+    implements HasConditions {
 
   public AccessPolicyStatus {
     conditions = conditions == null ? List.of() : List.copyOf(conditions);

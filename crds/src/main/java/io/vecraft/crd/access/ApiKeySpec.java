@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param rotateAfterDays null: it is rotated only on demand
  * @param overlapHours how long the former text works after a rotation
  * @param rotationSerial a change rotates the key
+ * @param fromSecret whether the Secret is given, and not written
  */
+@ValidationRule(
+    value =
+        "!has(self.fromSecret) || !self.fromSecret || (!has(self.rotateAfterDays) && self.rotationSerial == 0)",
+    message = "a key from a given Secret is rotated by changing that Secret")
 @ValidationRule(
     value = "self.cluster == oldSelf.cluster && self.secretName == oldSelf.secretName",
     message = "cluster and secretName cannot be changed: create another ApiKey")
@@ -56,8 +61,14 @@ public record ApiKeySpec(
         @Max(720)
         @JsonPropertyDescription("How long the former text still works after a rotation.")
         @Nullable Integer overlapHours,
-    @Default("0") @Min(0) @JsonPropertyDescription("Change it to rotate the key now.")
-        int rotationSerial) {
+    @Default("0")
+        @Min(0)
+        @JsonPropertyDescription(
+            "Change it to rotate the key now, as to a date such as 202601311200.")
+        long rotationSerial,
+    @JsonPropertyDescription(
+            "Read the key from the entry `key` of the Secret, and never write that Secret.")
+        @Nullable Boolean fromSecret) {
   private static final int OVERLAP_HOURS = 24;
 
   public ApiKeySpec {

@@ -3,6 +3,7 @@ package io.vecraft.crd.access;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ public record ApiKeyStatus(
     @JsonPropertyDescription("When the key was last rotated.") @Nullable String rotated,
     @JsonPropertyDescription("When the text from before that rotation ends.")
         @Nullable String previousExpires,
-    @JsonPropertyDescription("When the key is rotated next.") @Nullable String nextRotation) {
+    @JsonPropertyDescription("When the key is rotated next.") @Nullable String nextRotation)
+    implements HasConditions {
 
   public ApiKeyStatus {
     conditions = conditions == null ? List.of() : List.copyOf(conditions);

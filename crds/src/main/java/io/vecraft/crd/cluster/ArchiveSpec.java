@@ -8,6 +8,8 @@ import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param windowSeconds how long every moment is kept; null: as the journal nodes do by default
  * @param checkpoints of each shard that the archive keeps; null: as the nodes do by default
  * @param keySecret name of a Secret with the key file {@code keys}
+ * @param earlierDatabases ids of those that this cluster is not meant to continue
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ArchiveSpec(
@@ -40,6 +43,9 @@ public record ArchiveSpec(
     @Min(0)
         @JsonPropertyDescription(
             "Seconds that every moment is kept, at least 3600; 0: for ever. Default: 7 days.")
+        @ValidationRule(
+            value = "self == 0 || self >= 3600",
+            message = "windowSeconds is 0, or at least 3600")
         @Nullable Integer windowSeconds,
     @Min(0)
         @Max(100)
@@ -49,7 +55,10 @@ public record ArchiveSpec(
         @Nullable Integer checkpoints,
     @JsonPropertyDescription(
             "Secret whose entry keys is a file of 'vecraft archive keygen'; may be replaced. Absent: the archive is not encrypted.")
-        @Nullable String keySecret) {
+        @Nullable String keySecret,
+    @JsonPropertyDescription(
+            "Ids of earlier databases of this resource in the archive that it is not meant to continue.")
+        @Nullable List<String> earlierDatabases) {
   static final String URL = "^s3://[^/?@]+(/[^?]*)?([?].*)?$";
   private static final int INTERVAL = 10;
 

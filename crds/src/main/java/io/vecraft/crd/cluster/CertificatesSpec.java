@@ -35,7 +35,7 @@ public record CertificatesSpec(
         @Min(0)
         @JsonPropertyDescription(
             "A changed number replaces the authority that the operator created.")
-        int authoritySerial,
+        long authoritySerial,
     @Default("600")
         @Min(60)
         @Max(86400)

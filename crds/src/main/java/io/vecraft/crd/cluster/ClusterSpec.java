@@ -7,6 +7,7 @@ import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
 import io.vecraft.crd.common.DeletionPolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param erasureIntervalSeconds between two passes of erasures; null: the default of the gateways
  * @param deletionPolicy whether volumes are retained or deleted with the resource
  * @param paused whether the operator changes nothing but certificates
+ * @param stopped whether it has no Pods, and keeps its volumes
+ * @param networkPolicies false leaves them out
+ * @param podDisruptionBudgets false leaves them out
  */
+@ValidationRule(
+    value = "!has(self.restore) || has(self.restore.url) || has(self.archive)",
+    message = "restore needs a url, or an archive")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ClusterSpec(
     @Required @Size(min = 1, max = 512) @JsonPropertyDescription("Image of Vecraft, for all roles.")
@@ -44,7 +51,7 @@ public record ClusterSpec(
     @JsonPropertyDescription("Where the journal is archived, for recovery. Default: nowhere.")
         @Nullable ArchiveSpec archive,
     @JsonPropertyDescription(
-            "Create the cluster with the data of an archive. Ignored once the cluster exists.")
+            "Create the cluster with the data of an archive. It has no effect on a cluster that has data.")
         @Nullable RestoreSpec restore,
     @Default("{}") @JsonPropertyDescription("The storage nodes.") StorageSpec storage,
     @Default("{}") @JsonPropertyDescription("The query processors.") QuerySpec query,
@@ -71,7 +78,12 @@ public record ClusterSpec(
         DeletionPolicy deletionPolicy,
     @Default("false")
         @JsonPropertyDescription("Change nothing but certificates, which are still renewed.")
-        boolean paused) {
+        boolean paused,
+    @JsonPropertyDescription("Stop all Pods, and keep the volumes.") @Nullable Boolean stopped,
+    @JsonPropertyDescription("Whether the operator creates NetworkPolicies; true when absent.")
+        @Nullable Boolean networkPolicies,
+    @JsonPropertyDescription("Whether the operator creates PodDisruptionBudgets; true when absent.")
+        @Nullable Boolean podDisruptionBudgets) {
 
   public ClusterSpec {
     imagePullPolicy = imagePullPolicy == null ? PullPolicy.IF_NOT_PRESENT : imagePullPolicy;
@@ -85,5 +97,10 @@ public record ClusterSpec(
     certificates = certificates == null ? CertificatesSpec.DEFAULT : certificates;
     authentication = authentication == null ? AuthenticationSpec.DEFAULT : authentication;
     deletionPolicy = deletionPolicy == null ? DeletionPolicy.RETAIN : deletionPolicy;
+  }
+
+  /** Whether its Pods are to be stopped. */
+  public boolean stops() {
+    return Boolean.TRUE.equals(stopped);
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.crd.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param query the query processors, for autoscalers
  * @param pods ready and desired Pods of each role
  * @param version tag of the image that all Pods have had last
+ * @param database its id and origin
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ClusterStatus(
@@ -31,8 +33,10 @@ public record ClusterStatus(
     @JsonPropertyDescription("Ready and desired Pods of each role, such as 2/3.")
         @Nullable PodsStatus pods,
     @JsonPropertyDescription("Tag of the image that was last rolled out to all Pods.")
-        @Nullable String version) {
-
+        @Nullable String version,
+    @JsonPropertyDescription("The database that the cluster runs.")
+        @Nullable DatabaseStatus database)
+    implements HasConditions {
   public ClusterStatus(
       long observedGeneration,
       @Nullable List<ConditionState> conditions,
@@ -40,7 +44,8 @@ public record ClusterStatus(
       @Nullable String bootstrapKeySecret,
       @Nullable QueryStatus query,
       @Nullable PodsStatus pods,
-      @Nullable String version) {
+      @Nullable String version,
+      @Nullable DatabaseStatus database) {
     this.observedGeneration = observedGeneration;
     this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
     this.endpoint = endpoint;
@@ -48,6 +53,7 @@ public record ClusterStatus(
     this.query = query;
     this.pods = pods;
     this.version = version;
+    this.database = database;
   }
 
   /** The condition of that type. */

@@ -30,10 +30,6 @@ import org.jspecify.annotations.Nullable;
     message = "the number of journal replicas cannot be changed yet",
     fieldPath = ".replicas")
 @ValidationRule(
-    value = "self.dataPartitions >= oldSelf.dataPartitions",
-    message = "dataPartitions cannot become smaller",
-    fieldPath = ".dataPartitions")
-@ValidationRule(
     value = JournalSpec.VOLUME_RULE,
     message = JournalSpec.VOLUME_MESSAGE,
     fieldPath = ".volume.size",

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param annotations in addition to those of the operator
  * @param env in addition to that of the operator
  * @param platformUser whether the platform chooses the user and the groups
+ * @param volumes in addition to those of the operator
+ * @param volumeMounts of these volumes
  */
 @ValidationRule(
-    value = "!has(self.labels) || self.labels.all(l, !l.startsWith('app.kubernetes.io/'))",
-    message = "the operator sets the labels app.kubernetes.io/*")
+    value =
+        "!has(self.labels) || self.labels.all(l, !(l in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/component', 'app.kubernetes.io/managed-by']))",
+    message =
+        "the operator sets the labels app.kubernetes.io/name, instance, component and managed-by")
 @ValidationRule(
     value =
         "!has(self.env) || self.env.all(e, !(e.name in ['POD_NAME', 'POD_IP', 'NODE_NAME',"
@@ -55,10 +60,16 @@ public record PodSettings(
     @JsonPropertyDescription(
             "Leave runAsUser, runAsGroup and fsGroup to the platform, as OpenShift requires. They"
                 + " are 65532 otherwise.")
-        @Nullable Boolean platformUser) {
+        @Nullable Boolean platformUser,
+    @Size(max = 16)
+        @JsonPropertyDescription(
+            "Further volumes, each with a name and a secret, configMap, persistentVolumeClaim, emptyDir, image or csi.")
+        List<PodVolume> volumes,
+    @Size(max = 32) @JsonPropertyDescription("Where the further volumes are mounted.")
+        List<VolumeMount> volumeMounts) {
   /** Nothing in addition to the operator's settings. */
   public static final PodSettings DEFAULT =
-      new PodSettings(null, null, null, null, null, null, null, null, null);
+      new PodSettings(null, null, null, null, null, null, null, null, null, null, null);
 
   public PodSettings(
       @Nullable List<LocalObjectReference> imagePullSecrets,
@@ -69,7 +80,9 @@ public record PodSettings(
       @Nullable Map<String, String> labels,
       @Nullable Map<String, String> annotations,
       @Nullable List<EnvVar> env,
-      @Nullable Boolean platformUser) {
+      @Nullable Boolean platformUser,
+      @Nullable List<PodVolume> volumes,
+      @Nullable List<VolumeMount> volumeMounts) {
     this.imagePullSecrets = imagePullSecrets == null ? List.of() : List.copyOf(imagePullSecrets);
     this.nodeSelector = nodeSelector == null ? Map.of() : Map.copyOf(nodeSelector);
     this.tolerations = tolerations == null ? List.of() : List.copyOf(tolerations);
@@ -79,5 +92,7 @@ public record PodSettings(
     this.annotations = annotations == null ? Map.of() : Map.copyOf(annotations);
     this.env = env == null ? List.of() : List.copyOf(env);
     this.platformUser = platformUser;
+    this.volumes = volumes == null ? List.of() : List.copyOf(volumes);
+    this.volumeMounts = volumeMounts == null ? List.of() : List.copyOf(volumeMounts);
   }
 }

@@ -6,6 +6,7 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param size of one volume
  * @param storageClass absent: the default of the Kubernetes cluster
+ * @param labels of the claims
+ * @param annotations of the claims
  */
 @ValidationRule(
     value = "quantity(string(self.size)).isGreaterThan(quantity('0'))",
@@ -31,9 +34,13 @@ public record VolumeSpec(
     @Size(max = 253)
         @JsonPropertyDescription(
             "StorageClass of the volumes; the default one when absent; cannot be changed.")
-        @Nullable String storageClass) {
+        @Nullable String storageClass,
+    @JsonPropertyDescription("Additional labels of the claims.")
+        @Nullable Map<String, String> labels,
+    @JsonPropertyDescription("Annotations of the claims.")
+        @Nullable Map<String, String> annotations) {
   /** The default size and class. */
-  public static final VolumeSpec DEFAULT = new VolumeSpec(new Quantity("10Gi"), null);
+  public static final VolumeSpec DEFAULT = new VolumeSpec(new Quantity("10Gi"), null, null, null);
 
   // Omitted fields are null here, as in all records of this module.
   public VolumeSpec {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param vector dimension, metric and encoding; absent: records have no default vector
  * @param embedding converts texts to vectors; absent: records contain their vectors
  * @param schema declared fields of the metadata and their types
- * @param shards how many at least; can only grow
+ * @param shards how many at least
  * @param replicas replicas of each shard; absent: {@code control.shardReplicas} of the cluster
  * @param storage dedicated nodes for its shards; absent: the cluster's
  * @param index the graph over the vectors
@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param textRevision of the analysis of words; absent: the collection keeps its own
  * @param standbyEmbedding a second embedding that is kept ready; absent: none
  * @param synonyms lists of words or phrases that find each other
+ * @param adopt whether it takes over an existing collection that has no living owner
  */
 @ValidationRule(
     value = "self.cluster == oldSelf.cluster",
@@ -58,19 +59,6 @@ import org.jspecify.annotations.Nullable;
 @ValidationRule(
     value = "has(self.vector) || !has(self.embedding)",
     message = "an embedding needs vector, with its dimension")
-@ValidationRule(
-    value =
-        "!has(oldSelf.textFields) || (has(self.textFields) && oldSelf.textFields.all(f, f in"
-            + " self.textFields))",
-    message = "text fields cannot be removed; they can be added and changed")
-@ValidationRule(
-    value =
-        "!has(oldSelf.vectors) || (has(self.vectors) && oldSelf.vectors.all(v, v in self.vectors))",
-    message = "named vectors cannot be removed; new ones can be added")
-@ValidationRule(
-    value = "self.shards >= oldSelf.shards",
-    message = "the number of shards can only grow",
-    fieldPath = ".shards")
 @ValidationRule(
     value = "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy) && oldSelf.tenancy)",
     message = "tenancy cannot be changed")
@@ -97,9 +85,8 @@ import org.jspecify.annotations.Nullable;
     message = "a collection declares at most 256 fields")
 @ValidationRule(
     value =
-        "!has(oldSelf.schema) || (has(self.schema) && oldSelf.schema.all(f, f in self.schema &&"
-            + " self.schema[f] == oldSelf.schema[f]))",
-    message = "declared fields cannot be removed and keep their types; new ones can be added")
+        "!has(oldSelf.schema) || !has(self.schema) || oldSelf.schema.all(f, !(f in self.schema) || self.schema[f] == oldSelf.schema[f])",
+    message = "declared fields keep their types")
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record CollectionSpec(
     @Required @JsonPropertyDescription("Name of the VecraftCluster, in the same namespace.")
@@ -169,7 +156,10 @@ public record CollectionSpec(
             "A second embedding that is kept ready, for a comparison or a rollback.")
         @Nullable EmbeddingSpec standbyEmbedding,
     @JsonPropertyDescription("Lists of words or phrases that find each other in searches.")
-        List<List<String>> synonyms) {
+        List<List<String>> synonyms,
+    @JsonPropertyDescription(
+            "Take over an existing collection that a client has created, or whose resource is gone.")
+        @Nullable Boolean adopt) {
   private static final long WINDOW_S = 3_600;
 
   public CollectionSpec(
@@ -193,7 +183,9 @@ public record CollectionSpec(
       @Nullable RerankerSpec reranker,
       @Nullable Integer textRevision,
       @Nullable EmbeddingSpec standbyEmbedding,
-      @Nullable List<List<String>> synonyms) {
+      @Nullable List<List<String>> synonyms,
+      @Nullable Boolean adopt) {
+    this.adopt = adopt;
     this.cluster = cluster;
     this.name = name;
     this.vector = vector;
@@ -243,6 +235,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null,

@@ -3,6 +3,7 @@ package io.vecraft.crd.collection;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ public record CollectionStatus(
     @JsonPropertyDescription("Ready, Reachable and Applied; with an embedding also Progressing.")
         List<ConditionState> conditions,
     @JsonPropertyDescription("Name of the collection in the cluster.") @Nullable String name,
-    @JsonPropertyDescription("Id of the collection in the cluster.") @Nullable Long id) {
+    @JsonPropertyDescription("Id of the collection in the cluster.") @Nullable Long id)
+    implements HasConditions {
 
   public CollectionStatus(
       long observedGeneration,

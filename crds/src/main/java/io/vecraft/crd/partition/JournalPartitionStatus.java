@@ -3,6 +3,7 @@ package io.vecraft.crd.partition;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ public record JournalPartitionStatus(
         long observedGeneration,
     @JsonPropertyDescription("Ready, Placed.") List<ConditionState> conditions,
     @JsonPropertyDescription("Journal node that leads the partition.") @Nullable String leader,
-    @JsonPropertyDescription("Journal nodes with a replica.") List<String> replicas) {
+    @JsonPropertyDescription("Journal nodes with a replica.") List<String> replicas)
+    implements HasConditions {
 
   public JournalPartitionStatus(
       long observedGeneration,

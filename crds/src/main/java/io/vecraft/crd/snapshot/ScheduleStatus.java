@@ -3,6 +3,7 @@ package io.vecraft.crd.snapshot;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ public record ScheduleStatus(
         long observedGeneration,
     @JsonPropertyDescription("Ready, Late.") List<ConditionState> conditions,
     @JsonPropertyDescription("For when the last run was due.") @Nullable String last,
-    @JsonPropertyDescription("When the next run is due.") @Nullable String next) {
+    @JsonPropertyDescription("When the next run is due.") @Nullable String next)
+    implements HasConditions {
 
   public ScheduleStatus(
       long observedGeneration,

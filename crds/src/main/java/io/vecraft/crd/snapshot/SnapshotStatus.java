@@ -3,6 +3,7 @@ package io.vecraft.crd.snapshot;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.HasConditions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ public record SnapshotStatus(
     @JsonPropertyDescription("Name of the snapshot, for restores.") @Nullable String name,
     @JsonPropertyDescription("The moment.") @Nullable String time,
     @JsonPropertyDescription("The moment as a version.") @Nullable String hlc,
-    @JsonPropertyDescription("When the cluster deletes the snapshot.") @Nullable String expires) {
+    @JsonPropertyDescription("When the cluster deletes the snapshot.") @Nullable String expires)
+    implements HasConditions {
 
   public SnapshotStatus(
       long observedGeneration,

@@ -1,12 +1,10 @@
 package io.vecraft.operator;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.vecraft.common.Threads;
 import io.vecraft.operator.cluster.layout.OperatorPods;
+import io.vecraft.operator.status.Unreadable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -115,18 +113,13 @@ public final class Main implements Callable<Integer> {
         : Optional.of(new OperatorPods(podNamespace, labels));
   }
 
-  /** Definitions may be newer than the operator: unknown fields are ignored. */
-  static KubernetesSerialization tolerant() {
-    return new KubernetesSerialization(
-        new ObjectMapper().configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false),
-        true);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     var end = new CountDownLatch(1);
     try (KubernetesClient client =
-            new KubernetesClientBuilder().withKubernetesSerialization(tolerant()).build();
+            new KubernetesClientBuilder()
+                .withKubernetesSerialization(Unreadable.tolerating())
+                .build();
         VecraftOperator operator = VecraftOperator.start(client, settings())) {
       Threads.atExit(operator::close);
       end.await();

@@ -1,13 +1,16 @@
 package io.vecraft.operator;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.prometheus.client.CollectorRegistry;
+import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Threads;
 import io.vecraft.operator.access.AccessPolicyReconciler;
 import io.vecraft.operator.access.ApiKeyReconciler;
 import io.vecraft.operator.apply.Labels;
@@ -22,9 +25,14 @@ import io.vecraft.operator.partition.PartitionReconciler;
 import io.vecraft.operator.snapshot.ScheduleMetrics;
 import io.vecraft.operator.snapshot.ScheduleReconciler;
 import io.vecraft.operator.snapshot.SnapshotReconciler;
+import io.vecraft.operator.status.GuardedPasses;
 import io.vecraft.operator.status.Shutdown;
+import io.vecraft.operator.status.StalledResources;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The controllers of all resources. Failed passes are retried without a limit, at most a minute
@@ -38,55 +46,71 @@ public final class VecraftOperator implements AutoCloseable {
   private static final Duration STOP = Duration.ofSeconds(10);
   private static final int THREADS = 8;
 
+  private static final Logger LOG = LoggerFactory.getLogger(VecraftOperator.class);
+
+  private final Clock clock = Clock.systemUTC();
+  private final Shutdown shutdown = new Shutdown();
+  private final CollectorRegistry metrics = new CollectorRegistry(true);
+  private final StalledResources stalled = new StalledResources().register(metrics);
   private final Operator operator;
   private final ControllerSupervisors controls;
   private final OperatorOpsServer ops;
-  private final Shutdown shutdown;
+  private final WatchedNamespaces namespaces;
+  private final BackgroundLoop following =
+      new BackgroundLoop("namespaces", WatchedNamespaces.CHECK_EVERY, this::followNamespaces);
+  private volatile Set<String> watched = Set.of();
 
-  private VecraftOperator(
-      Operator operator, ControllerSupervisors controls, OperatorOpsServer ops, Shutdown shutdown) {
-    this.operator = operator;
-    this.controls = controls;
-    this.ops = ops;
-    this.shutdown = shutdown;
+  private VecraftOperator(KubernetesClient client, OperatorSettings settings) {
+    var reconciles = new ReconcileMetrics(metrics);
+    operator =
+        new Operator(
+            configuration -> configure(configuration.withMetrics(reconciles), client, settings));
+    controls = ControllerSupervisors.in(settings.name());
+    new ControllerMetrics(controls).register(metrics);
+    namespaces = new WatchedNamespaces(client, settings.namespaces(), metrics);
+    ops = OperatorOpsServer.start(settings.healthPort(), metrics);
+    ops.aliveWhile(() -> !shutdown.hasBegun() && !reconciles.isStuck());
   }
 
   /** Starts the operator; with a lease, it reconciles while it holds the lease. */
   public static VecraftOperator start(KubernetesClient client, OperatorSettings settings) {
-    var metrics = new CollectorRegistry(true);
-    var reconciles = new ReconcileMetrics(metrics);
-    var operator =
-        new Operator(
-            configuration -> configure(configuration.withMetrics(reconciles), client, settings));
-    Clock clock = Clock.systemUTC();
-    var shutdown = new Shutdown();
-    var controls = ControllerSupervisors.in(settings.name());
-    new ControllerMetrics(controls).register(metrics);
-    operator.register(
+    var started = new VecraftOperator(client, settings);
+    started.run(settings);
+    return started;
+  }
+
+  private void run(OperatorSettings settings) {
+    watched = namespaces.await();
+    register(
+        "vecraftcluster",
         new ClusterReconciler(
-            settings.domain(), clock, shutdown, controls, settings.pods(), EtcdClient::connect),
-        c -> configure(c, "vecraftcluster", settings));
-    operator.register(
-        new CollectionReconciler(clock, shutdown),
-        c -> configure(c, "vecraft-collection", settings));
-    operator.register(
-        new PartitionReconciler(clock, shutdown),
-        c -> configure(c, "vecraft-journal-partition", settings));
-    operator.register(
-        new SnapshotReconciler(clock, shutdown), c -> configure(c, "vecraft-snapshot", settings));
-    ScheduleMetrics schedules = new ScheduleMetrics().register(metrics);
-    operator.register(
-        new ScheduleReconciler(clock, shutdown, schedules),
-        c -> configure(c, "vecraft-snapshot-schedule", settings));
-    operator.register(
-        new ApiKeyReconciler(clock, shutdown), c -> configure(c, "vecraft-api-key", settings));
-    operator.register(
-        new AccessPolicyReconciler(clock, shutdown),
-        c -> configure(c, "vecraft-access-policy", settings));
-    OperatorOpsServer ops = OperatorOpsServer.start(settings.healthPort(), metrics);
+            settings.domain(), clock, shutdown, controls, settings.pods(), EtcdClient::connect));
+    register("vecraft-collection", new CollectionReconciler(clock, shutdown));
+    register("vecraft-journal-partition", new PartitionReconciler(clock, shutdown));
+    register("vecraft-snapshot", new SnapshotReconciler(clock, shutdown));
+    register(
+        "vecraft-snapshot-schedule",
+        new ScheduleReconciler(clock, shutdown, new ScheduleMetrics().register(metrics)));
+    register("vecraft-api-key", new ApiKeyReconciler(clock, shutdown));
+    register("vecraft-access-policy", new AccessPolicyReconciler(clock, shutdown));
     operator.start();
+    following.start();
     ops.ready(true);
-    return new VecraftOperator(operator, controls, ops, shutdown);
+  }
+
+  private void followNamespaces() {
+    Set<String> usable = namespaces.await();
+    if (!usable.equals(watched)) {
+      LOG.info("the namespaces {} are served now", usable);
+      try {
+        operator
+            .getRegisteredControllers()
+            .forEach(controller -> controller.changeNamespaces(usable));
+      } catch (RuntimeException e) {
+        Threads.halt("the caches cannot follow the namespaces", e);
+      }
+      watched = usable;
+    }
   }
 
   private static void configure(
@@ -96,6 +120,12 @@ public final class VecraftOperator implements AutoCloseable {
     configuration
         .withKubernetesClient(client)
         .withCloseClientOnStop(false)
+        // The default calls exit, whose hook would wait for the very thread that has called it.
+        .withInformerStoppedHandler((_, failure) -> {
+          if (failure != null) {
+            Threads.halt("a cache of the operator has stopped", failure);
+          }
+        })
         .withConcurrentReconciliationThreads(THREADS)
         .withReconciliationTerminationTimeout(STOP);
     settings
@@ -105,8 +135,10 @@ public final class VecraftOperator implements AutoCloseable {
                 new LeaderElectionConfiguration(Labels.OPERATOR, namespace)));
   }
 
-  private static <R extends HasMetadata> void configure(
-      ControllerConfigurationOverrider<R> controller, String name, OperatorSettings settings) {
+  private <R extends CustomResource<?, ?>> void register(String name, Reconciler<R> passes) {
+    ControllerConfigurationOverrider<R> controller =
+        ControllerConfigurationOverrider.override(
+            operator.getConfigurationService().getConfigurationFor(passes));
     controller
         .withName(name)
         .withFieldManager(Labels.OPERATOR)
@@ -117,11 +149,12 @@ public final class VecraftOperator implements AutoCloseable {
                 .setIntervalMultiplier(RETRY_FACTOR)
                 .setMaxInterval(RETRY_MAX_MS)
                 .withoutMaxAttempts());
-    if (settings.namespaces().isEmpty()) {
+    if (watched.isEmpty()) {
       controller.watchingAllNamespaces();
     } else {
-      controller.settingNamespaces(settings.namespaces());
+      controller.settingNamespaces(watched);
     }
+    operator.register(GuardedPasses.of(passes, clock, shutdown, stalled), controller.build());
   }
 
   /** The port of health. */
@@ -133,6 +166,7 @@ public final class VecraftOperator implements AutoCloseable {
   public void close() {
     ops.ready(false);
     shutdown.begin();
+    following.stop();
     operator.stop();
     // After the last pass, which could have started a controller.
     controls.close();

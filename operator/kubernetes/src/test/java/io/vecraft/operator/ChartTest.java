@@ -3,6 +3,7 @@ package io.vecraft.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
@@ -97,6 +98,9 @@ class ChartTest {
   @Test
   void inNamespacesOfItsOwnItHasTheSameRightsThereAndNoneElsewhere() throws IOException {
     JsonNode everywhere = of(rendered(template -> template), "ClusterRole - " + NAME).path("rules");
+    // No Role can grant this one.
+    ((ArrayNode) everywhere)
+        .removeIf(rule -> rule.path("resources").toString().equals("[\"nodes\"]"));
     Map<String, JsonNode> chart = renderedWith("watchNamespaces: [red, green]");
     assertThat(chart.keySet()).noneMatch(key -> key.startsWith("ClusterRole"));
     for (String namespace : List.of("red", "green")) {

@@ -85,7 +85,7 @@ class GitOpsTest {
         .allSatisfy(c -> {
           assertThat(c.path("apiVersion").asText()).isEqualTo("vecraft.io/v1alpha1");
           assertThat(c.path("current").asText()).contains("Ready");
-          assertThat(c.path("failed").asText()).contains("Failed");
+          assertThat(c.path("failed").asText()).contains("Stalled");
         });
   }
 
@@ -99,7 +99,9 @@ class GitOpsTest {
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"True","reason":"Ready","message":"m"}]}} | Healthy
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Paused","status":"True","reason":"Asked","message":"p"},{"type":"Ready","status":"True","reason":"Paused","message":"m"}]}} | Suspended
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Rolling","message":"m"}]}} | Progressing
-          {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Failed","message":"m"}]}} | Degraded
+          {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Failed","message":"m"},{"type":"Stalled","status":"True","reason":"Failed","message":"m"}]}} | Degraded
+          {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"True","reason":"Ready","message":"m"},{"type":"Reconciling","status":"True","reason":"Behind","message":"m"}]}} | Progressing
+          {"metadata":{"generation":1},"status":{"observedGeneration":-1}} | Progressing
           """)
   void argoSaysHowAResourceIs(String resource, String health) throws IOException {
     String script =

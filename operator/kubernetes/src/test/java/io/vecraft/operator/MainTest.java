@@ -3,16 +3,20 @@ package io.vecraft.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.crd.collection.Collection;
 import io.vecraft.operator.cluster.layout.OperatorPods;
+import io.vecraft.operator.status.Unreadable;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class MainTest {
   @Test
   void aResourceOfANewerDefinitionIsReadAsFarAsItIsKnown() {
     VecraftCluster cluster =
-        Main.tolerant()
+        Unreadable.tolerating()
             .unmarshal(
                 """
                 apiVersion: vecraft.io/v1alpha1
@@ -37,5 +41,23 @@ class MainTest {
     var main = new Main();
     new CommandLine(main).parseArgs(arguments);
     return main.settings();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shards: 202612311300 | spec.shards
+          storage: {resources: {limits: {memory: 2GB}}} | spec.storage.resources.limits.memory
+          vector: {dimension: 3, metric: later} | spec.vector.metric
+          """)
+  void aResourceOfOtherDefinitionsIsMarkedAndStopsNoCache(String field, String named) {
+    Collection read =
+        Unreadable.tolerating()
+            .unmarshal(
+                "metadata: {name: a}\nspec: {cluster: main, " + field + "}", Collection.class);
+    assertThat(Unreadable.problem(read).orElseThrow()).contains(named);
+    assertThat(read.getSpec().cluster()).isEqualTo("main");
   }
 }

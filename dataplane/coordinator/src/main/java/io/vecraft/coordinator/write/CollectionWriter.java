@@ -265,7 +265,7 @@ final class CollectionWriter {
         .findFirst();
   }
 
-  /** A collection with an owner is changed by its owner alone. An owner never changes. */
+  /** A collection with an owner is changed by its owner alone. */
   private static void requireOwner(CollectionDefinition definition, Optional<String> owner) {
     if (!definition.getOwner().isEmpty() && !owner.equals(Optional.of(definition.getOwner()))) {
       throw new VecraftException(

@@ -308,10 +308,14 @@ class ReadModesTest {
     cluster.staleCatalog = Optional.of(before);
     cluster.erase("docs", "x");
     cluster.unavailable.addAll(cluster.closed.keySet());
-    assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL))).isInstanceOf(VecraftException.class);
+    Awaitility.await("the report")
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL)))
+                .isInstanceOf(VecraftException.class));
     // The node that knew of it has gone.
     cluster.catalog = before;
-    assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL))).isInstanceOf(VecraftException.class);
+    assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL)))
+        .isInstanceOf(VecraftException.class);
   }
 
   @Test

@@ -133,6 +133,19 @@ class ExpiryTest {
   }
 
   @Test
+  void anIdleGatewayWhoseClockIsLateDeletesByTheClockOfTheCluster(@TempDir Path own) {
+    try (var late = new WritesFixture(own)) {
+      late.create(definition("late", 1).putSchema("until", "datetime").setTtl(until()));
+      late.upsert(
+          "late", record("due", "{'until':'%s'}".formatted(Instant.now().plusSeconds(300))));
+      assertThat(late.all("late")).hasSize(1);
+      late.cluster.aheadMs = 600_000;
+      new ExpirySweeper(late.cluster.access, late.cluster.admin.levels()).round();
+      assertThat(late.all("late")).isEmpty();
+    }
+  }
+
+  @Test
   void aRecordIsNeverDeletedBeforeItsTime() throws InterruptedException {
     create("soon", 1, until());
     Instant time = Instant.now().plusMillis(300);

@@ -13,7 +13,6 @@ import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.SqliteMetaStore;
 import io.vecraft.journal.catalog.store.SystemProjection;
-import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.log.server.FileClockBound;
 import io.vecraft.journal.log.server.JournalConfig;
@@ -59,6 +58,9 @@ final class RealCluster implements AutoCloseable {
   /** The feature levels of the processes that the gateway knows. */
   volatile NodeLevels levels = NodeLevels.ONE_PROCESS;
 
+  /** How far the clock of the journal is ahead of the gateway's. */
+  volatile long aheadMs;
+
   private final FileClockBound bound;
   private final SqliteMetaStore meta;
 
@@ -83,7 +85,8 @@ final class RealCluster implements AutoCloseable {
       throw new java.io.UncheckedIOException(e);
     }
     bound = FileClockBound.open(journalDirectory);
-    clock = new SamplingClock(QuorumClock.single(bound, MachineTime.SYSTEM));
+    clock =
+        new SamplingClock(QuorumClock.single(bound, () -> System.currentTimeMillis() + aheadMs));
     journal =
         JournalServer.open(
             JournalConfig.defaults(journalDirectory).withPartitions(partitions), clock);

@@ -290,6 +290,10 @@ public final class Draft {
   }
 
   public void createKey(Secret secret, KeySpec wanted) {
+    if (keys.get(secret.id()) != null) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT, "another key has the id " + secret.id(), "key");
+    }
     Credential.Builder key =
         Credential.newBuilder().setId(secret.id()).setSha256(secret.sha256()).setCreatedMs(nowMs);
     putKey(key, wanted);

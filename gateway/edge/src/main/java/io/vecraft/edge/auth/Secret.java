@@ -108,4 +108,11 @@ public record Secret(String id, String text) {
   public String toString() {
     return "Secret[" + id + "]";
   }
+
+  /** A key whose text a caller has made; empty if that has another form. */
+  public static Optional<Secret> givenKey(String text) {
+    return id(KEY, text)
+        .filter(id -> isId(id) && text.substring(ID_END).matches("_[A-Za-z0-9_-]+"))
+        .map(id -> new Secret(id, text));
+  }
 }

@@ -197,6 +197,12 @@ public final class CollectionBody {
               CollectionParams::standbyEmbedding,
               "A second embedding, which is filled in the background; null removes it. Without a provider, the settings change the present ones")
           .changeable()
+          .field(
+              "owner",
+              Types.STRING,
+              CollectionParams::owner,
+              "Hands the collection over; X-Collection-Owner names the present owner. An empty text releases it")
+          .changeable()
           .about("What may change; the other fields of a definition are refused by name")
           .rule("minProperties", "1")
           .example("{\"schema\": {\"published\": \"datetime\"}, \"time_travel_window_s\": 7200}");

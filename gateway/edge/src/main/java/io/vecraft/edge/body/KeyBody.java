@@ -3,6 +3,7 @@ package io.vecraft.edge.body;
 import com.google.protobuf.Message;
 import io.vecraft.edge.access.Draft;
 import io.vecraft.edge.access.Wanted.KeySpec;
+import io.vecraft.edge.auth.Secret;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.StampText;
@@ -13,6 +14,9 @@ import java.util.Optional;
 
 /** Keys that are to be made, changed or rotated; {@link Draft} checks the values. */
 public final class KeyBody {
+  private static final String FORM =
+      "vk_, 16 hexadecimal digits, _, and 43 random letters or digits";
+
   private final Bodies bodies;
 
   public KeyBody(Bodies bodies) {
@@ -21,6 +25,9 @@ public final class KeyBody {
 
   /** A rotation. */
   public record Rotation(long overlapS, boolean keepPrevious) {}
+
+  /** A key to create, with its text. */
+  public record Creation(KeySpec key, Secret secret) {}
 
   /** The fields, and their values while they are read. */
   static final class Parts {
@@ -59,6 +66,11 @@ public final class KeyBody {
     static final Table<Parts> TABLE =
         FIELDS
             .extended("KeyRequest")
+            .field(
+                "key",
+                Types.STRING,
+                (p, v) -> p.text = Optional.of(v),
+                "Its text, if the caller has made it: " + FORM)
             .example("{\"name\": \"reader of docs\", \"grants\": [\"read:docs\"]}")
             .needsByLaterCheck("name")
             .needsByLaterCheck("grants");
@@ -89,6 +101,7 @@ public final class KeyBody {
     private Optional<String> owner = Optional.empty();
     private long overlapS = KeyService.OVERLAP_DEFAULT_S;
     private boolean keepPrevious;
+    private Optional<String> text = Optional.empty();
 
     private static Map<String, Object> orNull(String keyword, Object value) {
       return Schemas.of(
@@ -101,8 +114,16 @@ public final class KeyBody {
     }
   }
 
-  public KeySpec read(byte[] body) {
-    return bodies.read(body, Parts.TABLE, new Parts()).key();
+  public Creation read(byte[] body) {
+    Parts parts = bodies.read(body, Parts.TABLE, new Parts());
+    return new Creation(
+        parts.key(),
+        parts
+            .text
+            .map(text ->
+                Secret.givenKey(text)
+                    .orElseThrow(() -> Checks.invalid("the text of a key is " + FORM, "key")))
+            .orElseGet(Secret::newKey));
   }
 
   public KeySpec readChange(byte[] body) {

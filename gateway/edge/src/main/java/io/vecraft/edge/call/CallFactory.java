@@ -35,7 +35,7 @@ public final class CallFactory {
   private static final int TRACE_ID_TO = 35;
   private static final int SPAN_ID_TO = 52;
   private static final int DECIMAL_CHARS = 18;
-  private static final Pattern OWNER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,252}");
+  static final Pattern OWNER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,252}");
   private static final Pattern ADDRESS_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d+");
 
   private final Limits limits;

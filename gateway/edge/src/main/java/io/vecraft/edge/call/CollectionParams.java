@@ -88,6 +88,15 @@ public final class CollectionParams {
     given.add(STANDBY);
   }
 
+  /** The next owner; empty for none. It must fit into the header by which it will act. */
+  public void owner(String next) {
+    if (!next.isEmpty() && !CallFactory.OWNER.matcher(next).matches()) {
+      throw Checks.invalid("a text of the form " + CallFactory.OWNER + " is needed", "owner");
+    }
+    values.setOwner(next);
+    given.add(field(CollectionDefinition.OWNER_FIELD_NUMBER));
+  }
+
   /** The text fields; naming none differs from omitting them. */
   public void textFields(Map<String, TextField> fields) {
     values.putAllTextFields(fields);

@@ -54,9 +54,8 @@ public final class KeyService {
    */
   public record Changed(Key key, Optional<Secret> secret, long stamp) {}
 
-  public Changed create(Call call, KeySpec wanted) {
+  public Changed create(Call call, KeySpec wanted, Secret secret) {
     call.permit().checkCluster();
-    Secret secret = Secret.newKey();
     AccessChanges.Done done =
         changes.commit(call, request("put_key", secret), draft -> draft.createKey(secret, wanted));
     return changed(done, secret.id(), Optional.of(secret));

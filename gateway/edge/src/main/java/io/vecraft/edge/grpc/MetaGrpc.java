@@ -9,6 +9,7 @@ import static io.vecraft.edge.response.KeyResponses.NEW_KEY;
 
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.access.Wanted.KeySpec;
+import io.vecraft.edge.auth.Secret;
 import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Cluster;
@@ -138,7 +139,11 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
     runner.write(
         out,
         call ->
-            withSecret(call, keys().create(call.call(), KeyBody.read(request, convert.checks()))));
+            withSecret(
+                call,
+                keys()
+                    .create(
+                        call.call(), KeyBody.read(request, convert.checks()), Secret.newKey())));
   }
 
   @Override

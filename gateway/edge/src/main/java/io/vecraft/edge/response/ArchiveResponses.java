@@ -32,7 +32,12 @@ public final class ArchiveResponses {
           .ifAny(
               "problem",
               TEXT.about("Why it cannot be restored; missing: it can"),
-              ArchivedSnapshot::getProblem);
+              ArchivedSnapshot::getProblem)
+          .ifAny(
+              "database",
+              TEXT.about(
+                  "The earlier database that has made it, which a restore must name; missing: this one has"),
+              ArchivedSnapshot::getDatabase);
 
   public static final ResponseTable<List<ArchivedSnapshot>> SNAPSHOTS =
       listing("SnapshotList", "snapshots", SNAPSHOT);

@@ -7,6 +7,7 @@ import static io.vecraft.edge.response.Formats.STAMP;
 import static io.vecraft.edge.response.Formats.STAMP_OR_NONE;
 import static io.vecraft.edge.response.Formats.TEXT;
 import static io.vecraft.edge.response.Formats.TEXTS;
+import static io.vecraft.edge.response.Formats.TIME;
 import static io.vecraft.edge.response.Formats.TIME_OF_STAMP;
 import static io.vecraft.edge.response.Formats.choice;
 import static io.vecraft.edge.response.Formats.list;
@@ -15,8 +16,11 @@ import static io.vecraft.edge.response.Formats.object;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.Nodes;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.DatabaseOrigin;
 import io.vecraft.proto.journal.DiskStatus;
 import io.vecraft.storage.read.ResourceUse;
+import java.util.Comparator;
 import java.util.List;
 
 /** The responses about the cluster and its nodes. */
@@ -125,6 +129,32 @@ public final class ClusterResponses {
               TEXT.about("Why the last upload to the archive failed; missing if it did not"),
               disk -> disk.getArchive().getProblem());
 
+  private static final ResponseTable<DatabaseOrigin> ORIGIN =
+      new ResponseTable<DatabaseOrigin>("DatabaseOrigin")
+          .about("Where the data of a cluster of processes come from")
+          .ifAny(
+              "restored_from",
+              TEXT.about("The id of a database; missing: it began empty"),
+              DatabaseOrigin::getRestoredFrom)
+          .ifAny(
+              "restored_to",
+              TIME.about("The moment that was restored"),
+              origin -> Stamp.millis(origin.getRestoredStamp()))
+          .ifAny(
+              "unchecked",
+              BOOL.about("The archive has not been searched for earlier databases yet"),
+              DatabaseOrigin::getUnchecked)
+          .field(
+              "earlier_databases",
+              list(
+                  new ResponseTable<DatabaseOrigin.Earlier>()
+                      .about(
+                          "A database of another descent in the same archive, which ended before this one began")
+                      .field("id", TEXT, DatabaseOrigin.Earlier::getId)
+                      .field("machine", TEXT, DatabaseOrigin.Earlier::getMachine)
+                      .field("ended", TIME, DatabaseOrigin.Earlier::getEndedMs)),
+              DatabaseOrigin::getEarlierList);
+
   public static final ResponseTable<State> CLUSTER =
       new ResponseTable<State>("Cluster")
           .field("cluster_id", TEXT.with("format", "uuid"), s -> s.cluster.journal().getClusterId())
@@ -141,6 +171,14 @@ public final class ClusterResponses {
               "partitions",
               list(JournalResponses.PARTITION),
               s -> new JournalResponses.Partitions(s.cluster.journal(), s.catalog).listed())
+          .optional(
+              "origin",
+              object(ORIGIN),
+              s ->
+                  s.cluster.journal().getDisksList().stream()
+                      .filter(DiskStatus::hasOrigin)
+                      .map(DiskStatus::getOrigin)
+                      .min(Comparator.comparing(DatabaseOrigin::getUnchecked)))
           .field("journal_nodes", list(JOURNAL_NODE), s -> s.cluster.journal().getDisksList());
 
   public static final ResponseTable<Written<Drain>> DRAIN =

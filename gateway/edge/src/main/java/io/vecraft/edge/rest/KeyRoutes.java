@@ -60,7 +60,8 @@ final class KeyRoutes {
   }
 
   private Answer createKey(Exchange x, byte[] body) {
-    KeyService.Changed made = keys().create(x.call(), keyBodies.read(body));
+    KeyBody.Creation wanted = keyBodies.read(body);
+    KeyService.Changed made = keys().create(x.call(), wanted.key(), wanted.secret());
     return writers.written(201, x, KeyResponses.NEW_KEY, made, made.stamp());
   }
 

@@ -273,13 +273,14 @@ class ErasureApiTest {
     server.create("docs", "");
     server.create("next", "");
     JsonNode former = server.admin("GET", "/v1/collections/docs", "").path("id");
-    post("docs/swap", "{'with':'next'}");
+    post("swap", "{'a':'docs','b':'next'}");
     server.admin("DELETE", "/v1/collections/next", "");
 
     JsonNode erasure = post(ERASURES, "{'collection':'docs','ids':['a']}");
     assertThat(erasure.findValuesAsText("code")).containsExactly("earlier_collections");
     String path = ERASURES + "/" + erasure.path("id").asText();
-    assertThat(server.admin("GET", path, "").at("/outside/0").asText()).contains("erase next --collection-id " + former);
+    assertThat(server.admin("GET", path, "").at("/outside/0").asText())
+        .contains("erase next --collection-id " + former);
     post(ERASURES, "{'collection':'next','scope':'collection','collection_id':" + former + "}");
     assertThat(server.admin("GET", path, "").required("outside")).isEmpty();
   }
@@ -289,7 +290,11 @@ class ErasureApiTest {
     server.create("people", "");
     server.create("people-follow", "");
     post(ERASURES, "{'collection':'people','ids':['a']}");
-    assertThat(post("people-follow/vectors/count", "{'consistency_level':'strong'}").path("count").asInt()).isEqualTo(3);
+    assertThat(
+            post("people-follow/vectors/count", "{'consistency_level':'strong'}")
+                .path("count")
+                .asInt())
+        .isEqualTo(3);
   }
 
   @Test

@@ -59,7 +59,7 @@ class RerankApiTest {
 
   private static volatile int documentsMax;
 
-private final String name = UUID.randomUUID().toString();
+  private final String name = UUID.randomUUID().toString();
 
   @BeforeAll
   static void start() throws IOException {
@@ -93,7 +93,7 @@ private final String name = UUID.randomUUID().toString();
   void reset() {
     fault = "";
     documentsMax = Integer.MAX_VALUE;
-RECEIVED.clear();
+    RECEIVED.clear();
   }
 
   private static String url() {
@@ -174,7 +174,8 @@ RECEIVED.clear();
     fault = "200 {'data':[{'index':0,'relevance_score':0.9}]}";
     assertThat(ids(search("'k':1,'rerank':1"))).containsExactly("0");
     fault = "429 {}";
-    assertThat(send("POST ~/search", "{'text':'cat','rerank':true}").header("Retry-After")).contains("60");
+    assertThat(send("POST ~/search", "{'text':'cat','rerank':true}").header("retry-after"))
+        .contains("60");
     fault = "";
     documentsMax = 2;
     assertThat(ids(search("'rerank':true"))).containsExactly("4", "3", "2", "1", "0");

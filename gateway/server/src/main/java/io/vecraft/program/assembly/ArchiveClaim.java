@@ -64,11 +64,23 @@ public final class ArchiveClaim {
 
   /** One that has not asked the store yet. */
   public ArchiveClaim(ArchiveSettings settings, DataDirectory directory) {
+    this(settings, directory, "");
+  }
+
+  /**
+   * @param host as which the node is known; if it adds a domain to the machine's name, claims have
+   *     it
+   */
+  ArchiveClaim(ArchiveSettings settings, DataDirectory directory, String host) {
     this.settings = settings;
     this.directory = directory;
     this.store = settings.store();
     this.archive = Archive.at(store, ArchiveSettings.version());
-    this.self = directory.writer(store.toString());
+    Writer writer = directory.writer(store.toString());
+    this.self =
+        host.startsWith(writer.machine() + ".")
+            ? new Writer(host, writer.directory(), writer.fingerprint(), writer.place())
+            : writer;
   }
 
   /**

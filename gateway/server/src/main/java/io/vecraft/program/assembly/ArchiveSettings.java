@@ -15,9 +15,11 @@ import io.vecraft.journal.s3.S3Store;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.RestorePoint;
 import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -143,6 +145,11 @@ public record ArchiveSettings(
   /** Opens an existing archive. */
   public Archive open() {
     return Archive.open(store(), version());
+  }
+
+  /** The databases in the place; none only if it has answered that it is empty. */
+  public List<ClusterArchive> databases() {
+    return Archive.at(store(), version()).isEmpty() ? List.of() : open().clusters();
   }
 
   /** The place as it can be given from any working directory. */

@@ -41,12 +41,17 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
   private Optional<String> divergedAfter = Optional.empty();
   private boolean replaced;
 
-  /** One that has not asked the store yet. */
-  public ClaimedArchive(ArchiveSettings settings, DataDirectory directory, JournalApi journal) {
+  /**
+   * One that has not asked the store yet.
+   *
+   * @param host as which a node of a cluster is known; empty for a single node
+   */
+  public ClaimedArchive(
+      ArchiveSettings settings, DataDirectory directory, JournalApi journal, String host) {
     this.settings = settings;
     this.journal = journal;
     this.directory = directory;
-    this.claim = Suppliers.memoize(() -> new ArchiveClaim(settings, directory));
+    this.claim = Suppliers.memoize(() -> new ArchiveClaim(settings, directory, host));
   }
 
   /** Opens the archive; an empty place becomes one, unless the journal was archived there. */

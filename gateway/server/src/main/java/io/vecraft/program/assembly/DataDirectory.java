@@ -3,6 +3,7 @@ package io.vecraft.program.assembly;
 import com.google.common.base.Suppliers;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.format.Claim;
 import io.vecraft.journal.archive.format.Claim.Writer;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.KnownArchives;
@@ -94,7 +95,7 @@ public record DataDirectory(Path path, boolean isSingleNode, ClusterIdentity ide
     if (identity.ancestors().isEmpty()) {
       return "created empty";
     }
-    return (identity.formerIds().isEmpty() ? "restored from " : "copy of ")
+    return (identity.formerIds().isEmpty() ? Claim.RESTORED_FROM : "copy of ")
         + identity.ancestors().getLast();
   }
 

@@ -13,6 +13,7 @@ import io.vecraft.journal.archive.ArchiveRewrites;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.Descent;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.journal.archive.format.Snapshot;
@@ -34,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,9 +43,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The archive of a running journal: its snapshots, and what it has. Safe for concurrent use. */
 public final class ServedArchive implements ArchiveApi {
+  private static final Logger LOG = LoggerFactory.getLogger(ServedArchive.class);
+
   /** Part of the time of a call that is left for the answer, up to a second. */
   private static final int ANSWER_PART = 10;
 
@@ -213,19 +220,53 @@ public final class ServedArchive implements ArchiveApi {
   @Override
   public ListSnapshotsResponse listSnapshots(ListSnapshotsRequest request, Deadline deadline) {
     return answer(archive -> {
-      var snapshots = new Snapshots(archive);
-      List<Snapshot> found =
-          request.getName().isEmpty()
-              ? snapshots.list()
-              : List.of(snapshots.get(request.getName()));
-      return ListSnapshotsResponse.newBuilder().addAllSnapshots(messages(snapshots, found)).build();
+      var found = new TreeMap<String, ArchivedSnapshot>();
+      String name = request.getName();
+      for (ClusterArchive one :
+          name.isEmpty() ? withPredecessors(archive) : List.of(holder(archive, name))) {
+        var snapshots = new Snapshots(one);
+        for (ArchivedSnapshot snapshot :
+            messages(snapshots, name.isEmpty() ? snapshots.list() : List.of(snapshots.get(name)))) {
+          found.putIfAbsent(
+              snapshot.getName(),
+              one.equals(archive)
+                  ? snapshot
+                  : snapshot.toBuilder().setDatabase(one.clusterId()).build());
+        }
+      }
+      return ListSnapshotsResponse.newBuilder().addAllSnapshots(found.values()).build();
     });
+  }
+
+  /** A database inherits the snapshots of those that it succeeds in the same place. */
+  private static List<ClusterArchive> withPredecessors(ClusterArchive archive) {
+    try {
+      return Stream.concat(
+              Stream.of(archive), Descent.of(archive).predecessors().stream().map(Descent::archive))
+          .toList();
+    } catch (VecraftException | StoreException e) {
+      // A predecessor may have a retired key. If it is the store that fails, the caller's next read
+      // does.
+      LOG.warn("the snapshots of earlier databases cannot be read: {}", e.getMessage());
+      return List.of(archive);
+    }
+  }
+
+  /** The newest of them that has a snapshot; the database itself if none has. */
+  private static ClusterArchive holder(ClusterArchive archive, String name) {
+    return !Snapshot.isName(name) || archive.snapshot(name).isPresent()
+        ? archive
+        : withPredecessors(archive).stream()
+            .filter(one -> one.snapshot(name).isPresent())
+            .findFirst()
+            .orElse(archive);
   }
 
   @Override
   public void deleteSnapshot(DeleteSnapshotRequest request, Deadline deadline) {
     answer(archive -> {
-      rewrites.deleting(() -> new Snapshots(archive).delete(request.getName()));
+      rewrites.deleting(
+          () -> new Snapshots(holder(archive, request.getName())).delete(request.getName()));
       return request;
     });
   }

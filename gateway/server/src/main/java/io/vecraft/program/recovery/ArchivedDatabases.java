@@ -48,7 +48,7 @@ public final class ArchivedDatabases {
     throw new VecraftException(
         wanted.isEmpty() ? ErrorCode.NOT_FOUND : ErrorCode.INVALID_ARGUMENT,
         ("the archive %s has %s\n\n%s\n\nTo choose a cluster, add --cluster ID (for 'standalone"
-                + " --at' --archive-cluster, for journal nodes --restore-cluster)")
+                + " --at' --archive-cluster, for journal nodes --restore-cluster, on Kubernetes restore.cluster)")
             .formatted(
                 archive,
                 name.map(id -> "no database " + id + ", but:").orElse("several databases:"),

@@ -7,6 +7,7 @@ import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.Descent;
 import io.vecraft.journal.archive.Fork;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.format.Snapshot;
@@ -104,6 +105,15 @@ public record Past(
     }
     if (StampText.isWordForTime(moment)) {
       return StampText.parse(moment, "moment");
+    }
+    for (Descent earlier : Descent.of(point.archive()).predecessors()) {
+      if (earlier.archive().snapshot(moment).isPresent()) {
+        throw new VecraftException(
+            ErrorCode.NOT_FOUND,
+            "the snapshot %s is of the earlier database %s: choose that one with --cluster, on Kubernetes with restore.cluster. It does not know later erasures and revoked keys"
+                .formatted(moment, earlier.id()),
+            "moment");
+      }
     }
     throw new VecraftException(
         ErrorCode.NOT_FOUND,

@@ -35,6 +35,7 @@ import io.vecraft.program.assembly.EngineConfigs;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.assembly.ProcessMetrics;
 import io.vecraft.program.recovery.DatabaseRestore;
+import io.vecraft.program.recovery.NewestDescendant;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.JournalGroup;
@@ -92,6 +93,8 @@ public final class JournalProcess implements AutoCloseable {
    * @param archive where the journal is archived; empty: nowhere
    * @param archiveCleaning pause between two cleanings of the archive
    * @param restore data of a new cluster; empty: none
+   * @param ifArchived whether that stands for its {@link NewestDescendant}, or for no data if there
+   *     is none
    */
   public record Settings(
       Path directory,
@@ -106,7 +109,8 @@ public final class JournalProcess implements AutoCloseable {
       SpaceSettings space,
       Optional<ArchiveSettings> archive,
       Duration archiveCleaning,
-      Optional<Past> restore) {
+      Optional<Past> restore,
+      boolean ifArchived) {
     public Settings {
       if (!archiveCleaning.isPositive()) {
         throw new IllegalArgumentException("--archive-cleaning-interval-ms must be positive");
@@ -230,6 +234,7 @@ public final class JournalProcess implements AutoCloseable {
     node.add(
         AuditExpiry.start(
             journal, AuditExpiry.keep(settings.limits()), node.time(), settings.archiveCleaning()));
+    journal.describeOrigin(node.add(new OriginWatch(cluster, settings.archive())));
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.

@@ -42,7 +42,8 @@ final class NodeArchive {
     ArchiveSettings archive = settings.archive().get();
     JournalConnection all = connection.get();
     var directory = new DataDirectory(settings.directory(), false, journal.identity());
-    var opener = new ClaimedArchive(archive, directory, journal);
+    var opener =
+        new ClaimedArchive(archive, directory, journal, node.settings().advertise(1).host());
     opener.register(node.metrics());
     var archiver =
         new Archiver(

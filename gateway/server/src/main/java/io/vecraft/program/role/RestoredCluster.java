@@ -7,6 +7,7 @@ import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.recovery.DatabaseRestore;
+import io.vecraft.program.recovery.NewestDescendant;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.recovery.UnfinishedRestore;
 import io.vecraft.proto.journal.ClusterRecord;
@@ -40,9 +41,13 @@ final class RestoredCluster {
     }
     Optional<ClusterRecord> cluster =
         Attempts.until(ReplicaSetup.METADATA, () -> Attempts.once(() -> node.registry().cluster()));
-    if (cluster.isEmpty() && settings.restore().isPresent()) {
+    Optional<Past> past = settings.restore().filter(_ -> cluster.isEmpty());
+    if (settings.ifArchived()) {
+      past = past.flatMap(wanted -> NewestDescendant.find(wanted, settings.archive()));
+    }
+    if (past.isPresent()) {
       try (UnfinishedRestore mark = UnfinishedRestore.begin(settings.directory())) {
-        DatabaseRestore restore = DatabaseRestore.of(settings.restore().get());
+        DatabaseRestore restore = DatabaseRestore.of(past.get());
         mark.keep();
         return Optional.of(restore);
       }
@@ -73,8 +78,13 @@ final class RestoredCluster {
     }
     ArchiveSettings archive =
         settings
-            .restore()
-            .map(Past::archive)
+            .archive()
+            .filter(own ->
+                settings.ifArchived()
+                    && own.databases().stream()
+                        .anyMatch(
+                            one -> one.clusterId().equals(cluster.getRestored().getClusterId())))
+            .or(() -> settings.restore().map(Past::archive))
             .orElseThrow(() ->
                 new VecraftException(
                     ErrorCode.INVALID_ARGUMENT,

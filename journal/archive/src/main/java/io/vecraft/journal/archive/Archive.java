@@ -76,6 +76,11 @@ public final class Archive {
     }
   }
 
+  /** Whether the place has neither an archive nor the remains of one. A store that fails throws. */
+  public boolean isEmpty() {
+    return !exists() && store.folders(CLUSTERS).isEmpty();
+  }
+
   static String folder(String clusterId) {
     return CLUSTERS + "/" + clusterId;
   }

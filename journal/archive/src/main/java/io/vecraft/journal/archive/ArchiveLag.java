@@ -4,6 +4,7 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.PartitionStatus;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -41,6 +42,11 @@ final class ArchiveLag {
   /** Notes that another process leads a partition. */
   void end(int partition) {
     stamps.remove(partition);
+  }
+
+  /** Forgets the partitions that have moved to other nodes. */
+  void retain(Collection<Integer> partitions) {
+    stamps.keySet().retainAll(partitions);
   }
 
   boolean has(int partition) {

@@ -275,7 +275,9 @@ public final class Archiver implements AutoCloseable {
             .ifPresent(point -> lag.recoverable(point.mark().stamp()));
       }
     } finally {
-      source.journal().status().getPartitionsList().stream()
+      List<PartitionStatus> present = source.journal().status().getPartitionsList();
+      lag.retain(present.stream().map(PartitionStatus::getPartition).toList());
+      present.stream()
           .filter(status -> source.leads().test(status.getPartition()))
           .forEach(lag::begin);
     }

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  */
 final class MarkWriter {
   /** A mark that only shows that nothing was written comes this often. */
-  private static final long IDLE_MARK_MILLIS = Duration.ofMinutes(1).toMillis();
+  static final long IDLE_MARK_MILLIS = Duration.ofMinutes(1).toMillis();
 
   /** Newest marks of this process that are kept; of the older ones the first of each day is. */
   private static final int KEPT = 100;

@@ -120,8 +120,8 @@ final class AccessPasses<R extends HasMetadata> {
       R resource, List<ConditionState> before, Outcome outcome, Context<R> context) {
     var conditions = new Conditions(before, resource.getMetadata().getGeneration(), clock);
     conditions.add(READY, outcome.reason().equals(READY), outcome.reason(), outcome.message());
-    events(context).changed(resource, READY, before, conditions.list());
-    return conditions.list();
+    events(context).changed(resource, READY, before, conditions.judged());
+    return conditions.judged();
   }
 
   /**

@@ -132,12 +132,18 @@ public final class ApiKeyReconciler implements Reconciler<ApiKey>, Cleaner<ApiKe
       String namespace = resource.getMetadata().getNamespace();
       Secret live = client.secrets().inNamespace(namespace).withName(spec.secretName()).get();
       var secret = new KeySecret(resource, Optional.ofNullable(live));
+      if (Boolean.TRUE.equals(spec.fromSecret())) {
+        return given(calls, secret);
+      }
       Optional<String> conflict = secret.conflict(cluster);
       if (conflict.isPresent()) {
         return new Outcome("Conflict", conflict.get());
       }
       List<JsonNode> keys = calls.keysNamed(AccessPasses.nameInCluster(resource));
       Optional<JsonNode> own = KeyPlan.own(keys, secret, Optional.ofNullable(before.id()));
+      if (own.isEmpty() && !keys.isEmpty()) {
+        own = calls.restoredTo().flatMap(moment -> KeyPlan.restored(keys, moment));
+      }
       for (JsonNode other : keys) {
         if (!own.equals(Optional.of(other))) {
           calls.revokeKey(KeyPlan.id(other));
@@ -152,6 +158,42 @@ public final class ApiKeyReconciler implements Reconciler<ApiKey>, Cleaner<ApiKe
         report("GrantsChanged", "the key has the grants " + String.join(", ", spec.grants()));
       }
       return Outcome.ready("Secret " + spec.secretName() + " has the key");
+    }
+
+    /** Makes the cluster take the text of a Secret that another program keeps. */
+    private Outcome given(AccessCalls calls, KeySecret secret) throws GatewayException {
+      if (secret.text().isEmpty()) {
+        return new Outcome(
+            "SecretMissing",
+            "create Secret %s with the entry 'key', or correct secretName"
+                .formatted(spec.secretName()));
+      }
+      String text = secret.text().get().strip();
+      String name = AccessPasses.nameInCluster(resource);
+      List<JsonNode> keys = calls.keysNamed(name);
+      Optional<JsonNode> own = keys.stream().filter(secret::isOf).findFirst();
+      String advice = ": put a key with another id into Secret " + spec.secretName();
+      if (own.isEmpty() && text.startsWith("vk_" + before.id())) {
+        // It may have leaked.
+        return new Outcome("Conflict", "the key was revoked" + advice);
+      }
+      JsonNode key = own.isPresent() ? own.get() : calls.createKey(name, spec.grants(), text);
+      if (KeyPlan.differs(spec, key)) {
+        calls.resetKey(KeyPlan.id(key), spec.grants());
+      }
+      stored = Optional.of(key);
+      if (!calls.accepts(text)) {
+        return new Outcome("Refused", "the cluster has another text for this id" + advice);
+      }
+      for (JsonNode former : keys.stream().filter(other -> !secret.isOf(other)).toList()) {
+        Instant end = KeyPlan.time(former, "expires").orElse(clock.instant().plus(spec.overlap()));
+        if (!end.isAfter(clock.instant())) {
+          calls.revokeKey(KeyPlan.id(former));
+        } else if (!former.hasNonNull("expires") || KeyPlan.hasOtherGrants(spec, former)) {
+          calls.expireKey(KeyPlan.id(former), spec.grants(), end);
+        }
+      }
+      return Outcome.ready("the cluster takes the key of Secret " + spec.secretName());
     }
 
     private JsonNode carryOut(KeyPlan plan, AccessCalls calls, KeySecret secret, String endpoint)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.crd.access.ApiKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,13 @@ sealed interface KeyPlan {
         .filter(secret::isOf)
         .findFirst()
         .or(() -> keys.stream().filter(key -> reported.equals(Optional.of(id(key)))).findFirst());
+  }
+
+  /** The key that the resource had before a restore. A later one of its name may be anyone's. */
+  static Optional<JsonNode> restored(List<JsonNode> keys, Instant moment) {
+    return keys.stream()
+        .filter(key -> time(key, "created").filter(moment::isAfter).isPresent())
+        .min(Comparator.comparing(key -> time(key, "created").orElseThrow()));
   }
 
   /** The plan for the result of {@link #own}. */
@@ -72,18 +80,20 @@ sealed interface KeyPlan {
 
   /** Whether the key allows other things than the resource says. */
   static boolean differs(ApiKeySpec spec, JsonNode key) {
+    return hasOtherGrants(spec, key) || key.hasNonNull("expires") || key.hasNonNull("owner");
+  }
+
+  static boolean hasOtherGrants(ApiKeySpec spec, JsonNode key) {
     Set<String> grants =
         key.path("grants").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
-    return !grants.equals(Set.copyOf(spec.grants()))
-        || key.hasNonNull("expires")
-        || key.hasNonNull("owner");
+    return !grants.equals(Set.copyOf(spec.grants()));
   }
 
   static String id(JsonNode key) {
     return key.path("id").asText();
   }
 
-  private static Optional<Instant> time(JsonNode key, String field) {
+  static Optional<Instant> time(JsonNode key, String field) {
     return Optional.ofNullable(key.path(field).textValue()).map(Instant::parse);
   }
 }

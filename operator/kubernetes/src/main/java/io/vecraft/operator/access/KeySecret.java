@@ -113,7 +113,7 @@ final class KeySecret {
   }
 
   private String serial() {
-    return Integer.toString(resource.getSpec().rotationSerial());
+    return Long.toString(resource.getSpec().rotationSerial());
   }
 
   private static String mark(String text, JsonNode key) {

@@ -71,6 +71,7 @@ public final class Applier {
   public Optional<HasMetadata> apply(HasMetadata desired, Optional<? extends HasMetadata> live) {
     return reason(desired, live)
         .map(why -> {
+          ForeignObjects.requireNone(client, desired);
           LOG.info(
               "applying {} {}/{}: {}",
               desired.getKind(),

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ControlHost;
 import io.vecraft.crd.cluster.ControlSpec;
@@ -125,6 +127,13 @@ final class ClusterObjects {
             objects.control(),
             Stream.<HasMetadata>of(Monitoring.service(objects.names)))
         .flatMap(s -> s)
+        .filter(object ->
+            switch (object) {
+              case NetworkPolicy _ -> !Boolean.FALSE.equals(objects.spec.networkPolicies());
+              case PodDisruptionBudget _ ->
+                  !Boolean.FALSE.equals(objects.spec.podDisruptionBudgets());
+              default -> true;
+            })
         .toList();
   }
 

@@ -25,12 +25,14 @@ import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.partition.JournalPartition;
+import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.apply.Refusals;
 import io.vecraft.operator.cluster.access.IssuersStep;
 import io.vecraft.operator.cluster.controller.ControlStep;
 import io.vecraft.operator.cluster.etcd.EtcdStep;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
+import io.vecraft.operator.cluster.journal.JournalArchive;
 import io.vecraft.operator.cluster.journal.JournalPoolRemoval;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.journal.PartitionLeaders;
@@ -40,11 +42,14 @@ import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.cluster.layout.OperatorPods;
 import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.layout.Pool;
 import io.vecraft.operator.cluster.pods.Monitoring;
+import io.vecraft.operator.cluster.pods.Zones;
 import io.vecraft.operator.cluster.report.ClusterEvents;
 import io.vecraft.operator.cluster.report.ClusterReport;
 import io.vecraft.operator.cluster.report.ClusterReport.Observed;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
+import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.report.GatewayPolls;
 import io.vecraft.operator.cluster.report.NodeReport;
 import io.vecraft.operator.cluster.report.Troubles;
@@ -69,6 +74,7 @@ import io.vecraft.operator.roll.RollPlan.Decision;
 import io.vecraft.operator.status.Events;
 import io.vecraft.operator.status.PodTrouble;
 import io.vecraft.operator.status.Shutdown;
+import io.vecraft.operator.status.Unreadable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +87,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -93,6 +100,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Secrets: missing ones, and certificates and authorities that expire soon. Pods require
  *       roles in certificates once all have one ({@code RoleRequirement}).
+ *   <li>A stop, or the start after it, takes the place of all further steps ({@link StopStep}).
  *   <li>Volumes grow to their desired size ({@link VolumesStep}).
  *   <li>etcd: a member that has lost its data is replaced ({@link EtcdStep}).
  *   <li>Storage: full sets grow ({@code StorageGrowth}), surplus nodes are drained ({@code
@@ -122,6 +130,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   private final Clock clock;
   private final Shutdown shutdown;
   private final Monitoring monitoring;
+  private final Zones zones;
   private final ControllerSupervisors controls;
   private final Optional<OperatorPods> pods;
   private final EtcdMembers.Connector etcd;
@@ -152,6 +161,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     this.shutdown = shutdown;
     this.monitoring = new Monitoring(clock);
     this.controls = controls;
+    this.zones = new Zones(clock);
     this.pods = pods;
     this.etcd = etcd;
     this.reports = new GatewayPolls<>(clock, Threads.executor("node-reports"));
@@ -229,7 +239,11 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             resource,
             names,
             sets,
-            context.getSecondaryResourcesAsStream(Collection.class),
+            // The nodes of a collection that cannot be read are neither created nor changed.
+            context
+                .getSecondaryResourcesAsStream(Collection.class)
+                .filter(one ->
+                    Unreadable.problem(one).isEmpty() || sets.containsKey(setOf(one, names))),
             nodes.growth(),
             done -> events.done(resource, "StorageNode", "Storage", done));
     var controlled =
@@ -240,6 +254,29 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             names,
             Optional.ofNullable(
                 OwnedObjects.byName(context, Deployment.class).get(names.of(Component.CONTROL))));
+    Supplier<List<Pod>> all =
+        () ->
+            context
+                .getClient()
+                .pods()
+                .inNamespace(names.namespace())
+                .withLabels(Labels.ofInstance(names.cluster()))
+                .withLabel(Labels.MANAGED_BY, Labels.OPERATOR)
+                .list()
+                .getItems();
+    Optional<ClusterStatus> stop = stop(resource, context, all);
+    if (stop.isPresent()) {
+      controlled.end();
+      ClusterEvents.write(resource, stop.get(), Optional.empty(), events);
+      return report(resource, stop.get(), false);
+    }
+    var findings = new ArrayList<Finding>();
+    var kept = new ArrayList<String>();
+    attempt(
+        Step.SECRETS,
+        problems,
+        () -> missingSecret(resource, context.getClient()).ifPresent(findings::add));
+    attempt(Step.ZONES, problems, () -> zones.annotate(sets, all, context.getClient()));
     var partitions = new AtomicReference<Optional<String>>(Optional.empty());
     var emptying = new ArrayList<String>();
     var trials =
@@ -254,6 +291,14 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     var lostMember = new AtomicReference<Optional<String>>(Optional.empty());
     if (!resource.getSpec().paused()) {
       Set<String> leaving = new HashSet<>();
+      context
+          .getSecondaryResourcesAsStream(Collection.class)
+          .filter(one -> Unreadable.problem(one).isPresent())
+          .forEach(one -> leaving.add(setOf(one, names)));
+      context
+          .getSecondaryResourcesAsStream(JournalPartition.class)
+          .filter(one -> Unreadable.problem(one).isPresent())
+          .forEach(one -> leaving.add(names.of(new JournalPool(one.getSpec().partition()))));
       attempt(
           Step.VOLUMES,
           problems,
@@ -265,7 +310,9 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
                       pools.wanted(),
                       storage.wanted(),
                       done -> events.done(resource, "VolumeGrows", "Volumes", done))
-                  .run(sets, leaving));
+                  .run(sets, leaving, kept)
+                  .ifPresent(small ->
+                      findings.add(new Finding(ClusterReport.VOLUMES, false, "Resizing", small))));
       attempt(
           Step.ETCD,
           problems,
@@ -289,14 +336,17 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
           problems,
           () ->
               objects.run(
-                  ClusterObjects.of(
-                      resource,
-                      domain,
-                      drained,
-                      planned,
-                      storage.left(),
-                      new EtcdTemplate(trust.get(), pods),
-                      pods.filter(p -> controlled.hosted())),
+                  zones.in(
+                      ClusterObjects.of(
+                          resource,
+                          domain,
+                          drained,
+                          planned,
+                          storage.left(),
+                          new EtcdTemplate(trust.get(), pods),
+                          pods.filter(p -> controlled.hosted())),
+                      sets,
+                      context.getClient()),
                   leaving,
                   secrets));
       attempt(Step.MONITORING, problems, () -> monitoring.run(context.getClient(), names));
@@ -311,6 +361,14 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
                           planned.stream().mapToInt(set -> set.plan().replicas()).sum(),
                           pools,
                           OwnedObjects.byName(context, JournalPartition.class))));
+      PartitionsStep.kept(
+              resource.getSpec().journal(),
+              planned.stream().mapToInt(set -> set.plan().replicas()).sum(),
+              OwnedObjects.byName(context, JournalPartition.class).size())
+          .ifPresent(kept::add);
+      if (!kept.isEmpty()) {
+        findings.add(new Finding("Kept", true, "CannotShrink", String.join("; ", kept)));
+      }
       for (JournalPool pool : pools.left()) {
         StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));
         attempt(
@@ -370,7 +428,8 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             lostMember.get(),
             nodes,
             Optional.empty(),
-            problems);
+            problems,
+            findings);
     if (shutdown.hasBegun()) {
       return UpdateControl.noUpdate();
     }
@@ -394,7 +453,43 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     if (keyless) {
       key.run(resource);
     }
-    return report(resource, status, replacing.get() || leaders.electing() || keyless);
+    return report(
+        resource,
+        status,
+        replacing.get()
+            || leaders.electing()
+            || keyless
+            || status.database() == null
+            || status.condition(ClusterReport.ARCHIVE).filter(c -> !c.holds()).isPresent());
+  }
+
+  private Optional<ClusterStatus> stop(
+      VecraftCluster resource, Context<VecraftCluster> context, Supplier<List<Pod>> all) {
+    List<HasMetadata> workloads =
+        Stream.<HasMetadata>concat(
+                context.getSecondaryResourcesAsStream(StatefulSet.class),
+                context.getSecondaryResourcesAsStream(Deployment.class))
+            .toList();
+    return resource.getSpec().paused() || shutdown.hasBegun()
+        ? Optional.empty()
+        : new StopStep(context.getClient(), resource.getSpec(), all, clock)
+            .run(workloads)
+            .map(ready -> ClusterReport.ofStop(resource, ready, clock));
+  }
+
+  private static String setOf(Collection collection, ClusterNames names) {
+    return names.of(new Pool(collection.getMetadata().getName()));
+  }
+
+  /** The Secrets of a restore are needed only until the cluster has been ready once. */
+  private static Optional<Finding> missingSecret(VecraftCluster resource, KubernetesClient client) {
+    JournalArchive archive = JournalArchive.of(resource.getSpec());
+    boolean exists = resource.getStatus() != null && resource.getStatus().version() != null;
+    return (exists ? archive.withoutRestore() : archive)
+        .missingSecret(name ->
+            client.secrets().inNamespace(resource.getMetadata().getNamespace()).withName(name).get()
+                != null)
+        .map(message -> new Finding(ClusterReport.ARCHIVE, false, "SecretMissing", message));
   }
 
   private NodeReport report(VecraftCluster resource, ClusterNames names, KubernetesClient client) {
@@ -454,7 +549,10 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       return true;
     } catch (RuntimeException e) {
       LOG.warn("{} failed and will be retried", step, e);
-      problems.put(step, Refusals.message(e));
+      problems.merge(
+          e instanceof ForeignObjects ? Step.FOREIGN : step,
+          Refusals.message(e),
+          (a, b) -> a + "; " + b);
       return false;
     }
   }

@@ -4,15 +4,18 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.apply.Applier;
 import io.vecraft.operator.apply.Autoscaled;
+import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.rollout.ImageTrials;
+import io.vecraft.operator.cluster.rollout.VolumesStep;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.cluster.secrets.RoleRequirement;
 import java.time.Clock;
@@ -63,6 +66,7 @@ final class ObjectsStep {
         OwnedObjects.TYPES.stream()
             .collect(Collectors.toMap(c -> c, c -> OwnedObjects.byName(context, c)));
     var refused = new ArrayList<KubernetesClientException>();
+    var foreign = new ArrayList<String>();
     for (HasMetadata desired : wanted) {
       String name = desired.getMetadata().getName();
       if (!(desired instanceof StatefulSet && leaving.contains(name))) {
@@ -72,10 +76,20 @@ final class ObjectsStep {
           applier.apply(adapted(desired, present), present).ifPresent(applied::add);
         } catch (KubernetesClientException e) {
           refused.add(e);
+        } catch (ForeignObjects e) {
+          foreign.add(e.getMessage());
         }
       }
     }
     dropBudgets(wanted);
+    if (Boolean.FALSE.equals(resource.getSpec().networkPolicies())) {
+      context
+          .getSecondaryResourcesAsStream(NetworkPolicy.class)
+          .forEach(policy -> context.getClient().resource(policy).delete());
+    }
+    if (!foreign.isEmpty()) {
+      throw new ForeignObjects(String.join("; ", foreign));
+    }
     if (!refused.isEmpty()) {
       throw refused.getFirst();
     }
@@ -84,7 +98,10 @@ final class ObjectsStep {
   /** The object with what it keeps of its present state. */
   private HasMetadata adapted(HasMetadata desired, Optional<HasMetadata> present) {
     return switch (desired) {
-      case StatefulSet set -> trials.hold(set, present.map(StatefulSet.class::cast));
+      case StatefulSet set ->
+          trials.hold(
+              VolumesStep.keepingClaims(set, present.map(StatefulSet.class::cast)),
+              present.map(StatefulSet.class::cast));
       case Deployment deployment when isAutoscaled(deployment) ->
           Autoscaled.of(deployment, present);
       default -> desired;
@@ -110,10 +127,7 @@ final class ObjectsStep {
     return current;
   }
 
-  /**
-   * Deletes budgets of components that now have one Pod. No other objects are deleted here: data is
-   * only deleted with its cluster.
-   */
+  /** Deletes budgets of components that now have one Pod. */
   private void dropBudgets(List<HasMetadata> wanted) {
     Set<String> names =
         wanted.stream()

@@ -11,6 +11,7 @@ import io.vecraft.crd.collection.Layout;
 import io.vecraft.crd.collection.Metric;
 import io.vecraft.crd.collection.VectorSpec;
 import io.vecraft.operator.engine.CaughtUp;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -101,11 +102,10 @@ final class CollectionPlan {
   /**
    * Returns the next action.
    *
-   * @param owner name of the resource in the cluster
    * @param pool of the storage nodes for its shards
    * @param present the gateway's description, if the collection exists
    */
-  static Action of(CollectionSpec spec, String owner, String pool, Optional<JsonNode> present) {
+  static Action of(CollectionSpec spec, String pool, Optional<JsonNode> present) {
     if (present.isEmpty()) {
       return new Create(definition(spec, pool));
     }
@@ -114,18 +114,15 @@ final class CollectionPlan {
       // The dimension follows the model, which ModelChange brings about.
       is = is.<ObjectNode>deepCopy().put("dimension", vector(spec).dimension());
     }
-    String owned = is.path("owner").asText("");
-    if (!owned.equals(owner)) {
-      return new Refuse(
-          "Owned",
-          owned.isEmpty()
-              ? "the collection was created without a resource and is not taken over"
-              : "the collection belongs to " + owned);
+    if (is.path("shards").asInt() > spec.shards()) {
+      is = is.<ObjectNode>deepCopy().put("shards", spec.shards());
     }
     Optional<String> fixed = fixedDifference(spec, pool, is);
     if (fixed.isPresent()) {
       return new Refuse(
-          "Conflict", fixed.get() + " of the existing collection differs and cannot be changed");
+          "Conflict",
+          fixed.get()
+              + " of the existing collection differs and cannot be changed: declare it as it is, or choose another name");
     }
     ObjectNode change = change(spec, pool, is);
     return change.isEmpty() ? new Nothing() : new Alter(change);
@@ -143,6 +140,37 @@ final class CollectionPlan {
         ? Optional.empty()
         : Optional.of(
             "the journal opens its partitions first: %d of %d are open".formatted(open, wanted));
+  }
+
+  /** What the collection has beyond its resource, and keeps: nothing that holds data is removed. */
+  static List<String> kept(CollectionSpec spec, JsonNode is) {
+    var kept = new ArrayList<String>();
+    // The gateways declare the field of an expiry and the text field "text" by themselves.
+    is.path("schema")
+        .forEachEntry((name, _) -> {
+          if (!spec.schema().containsKey(name) && !name.equals(is.at("/ttl/field").asText())) {
+            kept.add("the declared field " + name);
+          }
+        });
+    is.path("text_fields")
+        .forEachEntry((name, _) -> {
+          if (!spec.textFields().containsKey(name) && !name.equals("text")) {
+            kept.add("the text field " + name);
+          }
+        });
+    is.path("vectors")
+        .forEachEntry((name, _) -> {
+          if (!spec.vectors().containsKey(name)) {
+            kept.add("the vector " + name);
+          }
+        });
+    if (is.path("shards").asInt() > spec.shards()) {
+      kept.add(is.path("shards") + " shards");
+    }
+    if (spec.replicas() == null && is.path("replicas").asInt() > 0) {
+      kept.add(is.path("replicas") + " replicas");
+    }
+    return kept;
   }
 
   private static Optional<String> fixedDifference(CollectionSpec spec, String pool, JsonNode is) {

@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * Reconciles a collection with its resource through the gateways of its cluster: describe, plan
  * ({@link CollectionPlan}), create or change, report.
  *
- * <p>When the resource is deleted, the deletion policy {@code Delete} drops the collection first.
- * Without a response of the cluster, the resource is kept for at most ten minutes; if the cluster
- * does not exist, it is released at once.
+ * <p>When the resource is deleted, the deletion policy {@code Delete} drops the collection first,
+ * and {@code Retain} releases it. Without a response of the cluster, the resource is kept for at
+ * most ten minutes; if the cluster does not exist, it is released at once.
  */
 public final class CollectionReconciler implements Reconciler<Collection>, Cleaner<Collection> {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionReconciler.class);
@@ -97,9 +97,9 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
         report.unreachable(
             "VecraftCluster " + resource.getSpec().cluster() + " does not exist yet");
       } else if (lacking.isPresent()) {
-        report.waiting(lacking.get());
+        report.lacks(lacking.get());
       } else {
-        reconcile(resource, cluster, gateway.get(), report);
+        reconcile(resource, cluster, gateway.get(), others(resource, context), report);
       }
     } catch (GatewayException e) {
       LOG.info("collection {}: {}", resource.collectionName(), e.getMessage());
@@ -123,12 +123,26 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
   private static void reconcile(
       Collection resource,
       Optional<VecraftCluster> cluster,
-      Gateway gateway,
+      Gateway own,
+      Set<String> others,
       CollectionReport report)
       throws GatewayException {
     String name = resource.collectionName();
-    Optional<JsonNode> present = gateway.describe(name);
-    switch (CollectionPlan.of(resource.getSpec(), owner(resource), pool(resource), present)) {
+    Optional<JsonNode> present = own.describe(name);
+    CollectionPlan.Action action = CollectionPlan.of(resource.getSpec(), pool(resource), present);
+    Optional<Ownership> ownership = present.map(Ownership::new);
+    Gateway gateway =
+        ownership.map(Ownership::owner).filter(owner -> !owner.isEmpty()).map(own::as).orElse(own);
+    if (ownership.isPresent() && !ownership.get().isOf(resource)) {
+      Optional<String> obstacle = ownership.get().obstacle(resource, others);
+      if (obstacle.isPresent()) {
+        action = new CollectionPlan.Refuse("Owned", obstacle.get());
+      } else if (!(action instanceof CollectionPlan.Refuse)) {
+        gateway.alter(name, ownership.get().handOver(owner(resource)));
+        gateway = own;
+      }
+    }
+    switch (action) {
       case CollectionPlan.Nothing() -> LOG.debug("collection {} has its desired state", name);
       case CollectionPlan.Create(var definition) -> {
         // Shards are assigned to the partitions that are open when the collection is created.
@@ -193,10 +207,10 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
 
   @Override
   public DeleteControl cleanup(Collection resource, Context<Collection> context) {
-    boolean retain = resource.getSpec().deletionPolicy() == DeletionPolicy.RETAIN;
-    if (retain && resource.ownStorage().isEmpty()) {
-      return DeleteControl.defaultDelete();
-    }
+    // After a rename, another resource declares the same collection.
+    boolean retain =
+        resource.getSpec().deletionPolicy() == DeletionPolicy.RETAIN
+            || !others(resource, context).isEmpty();
     String name = resource.collectionName();
     try {
       Optional<Gateway> gateway = gateway(resource, cluster(context), context);
@@ -204,15 +218,14 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
         return DeleteControl.noFinalizerRemoval();
       }
       if (gateway.isPresent()) {
-        Optional<JsonNode> present = gateway.get().describe(name);
-        if (present.filter(p -> p.path("owner").asText().equals(owner(resource))).isPresent()) {
+        Optional<Ownership> present =
+            gateway.get().describe(name).map(Ownership::new).filter(is -> is.isOf(resource));
+        if (present.isPresent()) {
+          Gateway owning = gateway.get().as(present.get().owner());
           if (retain) {
-            gateway
-                .get()
-                .alter(name, JsonNodeFactory.instance.objectNode().put("pool", CaughtUp.SHARED));
-            LOG.info("collection {} moves back to the storage nodes of the cluster", name);
+            release(resource, present.get(), owning);
           } else {
-            gateway.get().drop(name);
+            owning.drop(name);
             LOG.info("dropped collection {}", name);
           }
         }
@@ -230,6 +243,36 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
       LOG.info("the resource of collection {} is not released yet: {}", name, e.getMessage());
       return DeleteControl.noFinalizerRemoval().rescheduleAfter(SOON.toMillis());
     }
+  }
+
+  private static void release(Collection resource, Ownership ownership, Gateway gateway)
+      throws GatewayException {
+    String name = resource.collectionName();
+    if (resource.ownStorage().isPresent()) {
+      gateway.alter(name, JsonNodeFactory.instance.objectNode().put("pool", CaughtUp.SHARED));
+      LOG.info("collection {} moves back to the storage nodes of the cluster", name);
+    }
+    try {
+      gateway.alter(name, ownership.handOver(""));
+    } catch (GatewayException e) {
+      if (e.isTransient()) {
+        throw e;
+      }
+      LOG.warn("collection {} keeps its owner, as with an earlier image: {}", name, e.getMessage());
+    }
+  }
+
+  /** The other resources that declare the same collection, also those that are being deleted. */
+  private static Set<String> others(Collection resource, Context<Collection> context) {
+    return context
+        .getPrimaryCache()
+        .list(resource.getMetadata().getNamespace())
+        .filter(other ->
+            other.getSpec().cluster().equals(resource.getSpec().cluster())
+                && other.collectionName().equals(resource.collectionName()))
+        .map(other -> other.getMetadata().getName())
+        .filter(name -> !name.equals(resource.getMetadata().getName()))
+        .collect(Collectors.toSet());
   }
 
   /** The pool of the storage nodes for its shards; a dedicated one has the name of the resource. */

@@ -7,6 +7,7 @@ import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.common.ConditionStatus;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.status.Conditions;
+import io.vecraft.operator.status.Verdict;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,12 @@ final class CollectionReport {
     refused("Waiting", why);
   }
 
+  /** The same where that is a setting of its cluster, which only a person can add. */
+  void lacks(String why) {
+    waiting(why);
+    conditions.add(Verdict.STALLED, true, "Waiting", why);
+  }
+
   /** The cluster refuses the desired state. */
   void refused(String reason, String why) {
     conditions.add(READY, false, reason, why);
@@ -73,6 +80,12 @@ final class CollectionReport {
    */
   void applied(Optional<JsonNode> present) {
     serves(present);
+    present
+        .map(is -> CollectionPlan.kept(resource.getSpec(), is))
+        .filter(kept -> !kept.isEmpty())
+        .ifPresent(kept ->
+            conditions.add(
+                "Kept", true, "CannotShrink", "the collection keeps " + String.join(", ", kept)));
     Optional<ModelChange> pending = present.flatMap(is -> ModelChange.next(resource.getSpec(), is));
     if (pending.isPresent()) {
       conditions.add(APPLIED, false, "ChangingModel", pending.get().message());
@@ -112,12 +125,16 @@ final class CollectionReport {
     int actual = present.map(p -> p.path("shard_states").size()).orElse(0);
     int shards = actual == 0 ? resource.getSpec().shards() : actual;
     long served = present.map(CollectionReport::servedShards).orElse(0L);
+    boolean isPaused = present.filter(is -> is.at("/ttl/paused").asBoolean()).isPresent();
     present.ifPresent(p -> id = p.path("id").asLong());
     conditions.add(
         READY,
         served >= shards,
         served >= shards ? "Ready" : "Opening",
-        "%d of %d shards have a replica".formatted(served, shards));
+        "%d of %d shards have a replica".formatted(served, shards)
+            + (isPaused
+                ? "; its expiry is paused, as after a restore, until ttl.paused is set to false"
+                : ""));
     reachable();
   }
 
@@ -135,6 +152,6 @@ final class CollectionReport {
 
   CollectionStatus status() {
     return new CollectionStatus(
-        resource.getMetadata().getGeneration(), conditions.list(), resource.collectionName(), id);
+        resource.getMetadata().getGeneration(), conditions.judged(), resource.collectionName(), id);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,6 +51,29 @@ public final class AccessCalls {
   public void resetKey(String id, List<String> grants) throws GatewayException {
     ObjectNode body = withGrants(grants).putNull("expires").putNull("owner");
     required("PATCH", KEYS + "/" + id, Optional.of(body));
+  }
+
+  /** Creates a key with a given text. */
+  public JsonNode createKey(String name, List<String> grants, String text) throws GatewayException {
+    return required(
+        "POST", KEYS, Optional.of(withGrants(grants).put("name", name).put("key", text)));
+  }
+
+  public boolean accepts(String text) throws GatewayException {
+    return gateway.accepts(text);
+  }
+
+  public void expireKey(String id, List<String> grants, Instant end) throws GatewayException {
+    required(
+        "PATCH", KEYS + "/" + id, Optional.of(withGrants(grants).put("expires", end.toString())));
+  }
+
+  /** The moment that the cluster was restored to, if it was. */
+  public Optional<Instant> restoredTo() throws GatewayException {
+    return gateway
+        .call("GET", "/v1/cluster", Optional.empty())
+        .map(cluster -> cluster.at("/origin/restored_to").textValue())
+        .map(Instant::parse);
   }
 
   /** Revokes a key, if it exists. */

@@ -76,6 +76,24 @@ public final class Gateway {
     this.http = http;
   }
 
+  /** The same gateways, on behalf of another owner of collections. */
+  public Gateway as(String other) {
+    return new Gateway(http, endpoint, key, instead, other);
+  }
+
+  /** Whether the gateways take a text as a key. */
+  boolean accepts(String text) throws GatewayException {
+    try {
+      send("GET", "/v1/whoami", Optional.empty(), Map.of(), text);
+      return true;
+    } catch (GatewayException e) {
+      if (!e.isUnauthenticated()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** The description of a collection; empty when there is none. */
   public Optional<JsonNode> describe(String collection) throws GatewayException {
     return call("GET", COLLECTIONS + "/" + RestRequest.encode(collection), Optional.empty());
@@ -174,10 +192,12 @@ public final class Gateway {
   /**
    * Drains a storage node: its replicas are recreated elsewhere.
    *
+   * @param forced whether shards may be left with fewer replicas than they have
    * @return false when the cluster does not know the node, which then has no replica
    */
-  public boolean leave(String node) throws GatewayException {
-    Answer answer = send("PUT", drain(node), Optional.of(JSON.createObjectNode()));
+  public boolean leave(String node, boolean forced) throws GatewayException {
+    ObjectNode body = JSON.createObjectNode();
+    Answer answer = send("PUT", drain(node), Optional.of(forced ? body.put("force", true) : body));
     if (answer.status() != NOT_FOUND) {
       return true;
     }
@@ -213,12 +233,13 @@ public final class Gateway {
   }
 
   /**
-   * Creates a key with all permissions, and revokes others of that name, whose texts were not kept.
+   * Creates a key with all permissions, and revokes the earlier keys of operators, also of those in
+   * the cluster that this one was restored from.
    *
-   * @param name used by this caller only
    * @param keep stores the text of the key; an exception leaves earlier keys valid
    */
-  public void createKey(String name, Consumer<String> keep) throws GatewayException {
+  public void createOperatorKey(Consumer<String> keep) throws GatewayException {
+    String name = "operator of " + owner;
     ObjectNode definition = JSON.createObjectNode().put("name", name);
     definition.putArray("grants").add("admin");
     JsonNode made =
@@ -228,7 +249,8 @@ public final class Gateway {
     String id = made.path("id").asText();
     JsonNode keys = call("GET", KEYS, Optional.empty()).orElseGet(JSON::createObjectNode);
     for (JsonNode other : keys.path("keys")) {
-      if (other.path("name").asText().equals(name) && !other.path("id").asText().equals(id)) {
+      if (other.path("name").asText().startsWith("operator of kubernetes/")
+          && !other.path("id").asText().equals(id)) {
         call("DELETE", KEYS + "/" + other.path("id").asText(), Optional.empty());
       }
     }

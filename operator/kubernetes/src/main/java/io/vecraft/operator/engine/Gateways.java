@@ -40,6 +40,10 @@ public final class Gateways {
    */
   public static Optional<Gateway> of(KubernetesClient client, VecraftCluster cluster, String owner)
       throws GatewayException {
+    if (cluster.getSpec().stops()) {
+      throw new GatewayException(
+          "VecraftCluster " + cluster.getMetadata().getName() + " is stopped");
+    }
     Optional<ClusterStatus> status = Optional.ofNullable(cluster.getStatus());
     Optional<String> endpoint = status.map(ClusterStatus::endpoint);
     Optional<String> first = status.map(ClusterStatus::bootstrapKeySecret);

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** Serves {@code /healthz}, {@code /readyz} and {@code /metrics}. Safe for concurrent use. */
 public final class OperatorOpsServer implements AutoCloseable {
@@ -24,6 +25,7 @@ public final class OperatorOpsServer implements AutoCloseable {
   private final HttpServer server;
   private final CollectorRegistry metrics;
   private final AtomicBoolean ready = new AtomicBoolean();
+  private volatile BooleanSupplier alive = () -> true;
   private final ExecutorService threads = Threads.executor("ops");
 
   private OperatorOpsServer(HttpServer server, CollectorRegistry metrics) {
@@ -51,14 +53,21 @@ public final class OperatorOpsServer implements AutoCloseable {
       var ops = new OperatorOpsServer(HttpServer.create(new InetSocketAddress(port), 0), metrics);
       // The default is one thread, which a client could block with half a request.
       ops.server.setExecutor(ops.threads);
-      ops.server.createContext("/healthz", exchange -> answer(exchange, true));
-      ops.server.createContext("/readyz", exchange -> answer(exchange, ops.ready.get()));
+      ops.server.createContext(
+          "/healthz", exchange -> answer(exchange, ops.alive.getAsBoolean(), "stopped"));
+      ops.server.createContext(
+          "/readyz", exchange -> answer(exchange, ops.ready.get(), "starting"));
       ops.server.createContext("/metrics", ops::metrics);
       ops.server.start();
       return ops;
     } catch (IOException e) {
       throw new UncheckedIOException("health checks cannot be served on port " + port, e);
     }
+  }
+
+  /** Sets what the liveness depends on. */
+  public void aliveWhile(BooleanSupplier condition) {
+    alive = condition;
   }
 
   /** Sets the readiness. */
@@ -71,8 +80,9 @@ public final class OperatorOpsServer implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  private static void answer(HttpExchange exchange, boolean well) throws IOException {
-    send(exchange, well ? 200 : 503, "text/plain", well ? "ok\n" : "starting\n");
+  private static void answer(HttpExchange exchange, boolean well, String otherwise)
+      throws IOException {
+    send(exchange, well ? 200 : 503, "text/plain", well ? "ok\n" : otherwise + "\n");
   }
 
   private void metrics(HttpExchange exchange) throws IOException {

@@ -79,7 +79,7 @@ final class PartitionReport {
     conditions.add(PLACED, ConditionStatus.UNKNOWN, "Unreachable", why);
     return new JournalPartitionStatus(
         resource.getMetadata().getGeneration(),
-        conditions.list(),
+        conditions.judged(),
         before.map(JournalPartitionStatus::leader).orElse(null),
         before.map(JournalPartitionStatus::replicas).orElse(List.of()));
   }
@@ -113,7 +113,7 @@ final class PartitionReport {
             conditions);
         return new JournalPartitionStatus(
             resource.getMetadata().getGeneration(),
-            conditions.list(),
+            conditions.judged(),
             leader.isEmpty() ? null : leader,
             replicas.stream().sorted().toList());
       }
@@ -121,7 +121,7 @@ final class PartitionReport {
     conditions.add(READY, false, "Missing", "the cluster has no partition " + number);
     conditions.add(PLACED, false, "Missing", "the cluster has no partition " + number);
     return new JournalPartitionStatus(
-        resource.getMetadata().getGeneration(), conditions.list(), null, List.of());
+        resource.getMetadata().getGeneration(), conditions.judged(), null, List.of());
   }
 
   private static void place(

@@ -108,7 +108,7 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
     var status =
         new ScheduleStatus(
             resource.getMetadata().getGeneration(),
-            conditions.list(),
+            conditions.judged(),
             last.orElse(null),
             next.map(Instant::toString).orElse(null));
     events.changed(resource, READY, conditionsBefore, status.conditions());
@@ -199,7 +199,7 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
     Optional<ConditionState> ready =
         Optional.ofNullable(snapshot.getStatus())
             .flatMap((SnapshotStatus status) -> status.condition(SnapshotReport.READY));
-    if (ready.filter(ConditionState::holds).isPresent()) {
+    if (ready.filter(c -> c.holds() && !c.reason().equals(SnapshotReport.EXPIRED)).isPresent()) {
       return State.READY;
     }
     if (ready.filter(c -> c.reason().equals(SnapshotReport.NOT_RESTORABLE)).isPresent()) {

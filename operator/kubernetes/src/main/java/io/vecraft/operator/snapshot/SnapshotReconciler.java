@@ -24,6 +24,7 @@ import io.vecraft.operator.status.Shutdown;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -130,11 +131,31 @@ public final class SnapshotReconciler
 
   private static JsonNode create(VecraftSnapshot resource, Gateway gateway)
       throws GatewayException {
+    // A resource that returns, after a prune or a restore, means the moment that has its name.
+    Optional<JsonNode> existing =
+        gateway
+            .snapshot(resource.getMetadata().getName())
+            .filter(found -> resource.getSpec().moment().map(at -> isAt(found, at)).orElse(true));
+    if (existing.isPresent()) {
+      return existing.get();
+    }
     return gateway.createSnapshot(
         resource.getMetadata().getName(),
         resource.getSpec().moment(),
         resource.getSpec().kept().map(DurationText::parse),
         "kubernetes-" + resource.getMetadata().getUid());
+  }
+
+  /** Only a version or a time of RFC 3339 is compared; "an hour ago" was meant at the creation. */
+  private static boolean isAt(JsonNode snapshot, String at) {
+    try {
+      return at.matches("[0-9]+")
+          ? at.equals(snapshot.path("hlc").asText())
+          : Instant.parse(at).toEpochMilli()
+              == Instant.parse(snapshot.path("time").asText()).toEpochMilli();
+    } catch (DateTimeParseException _) {
+      return true;
+    }
   }
 
   /** The version of the snapshot that this resource has created. */

@@ -31,7 +31,16 @@ final class SnapshotReport {
         resource.getMetadata().getGeneration(),
         snapshot.has("problem")
             ? conditions(resource, false, NOT_RESTORABLE, snapshot.path("problem").asText(), clock)
-            : conditions(resource, true, "Created", "the archive keeps the moment " + time, clock),
+            : conditions(
+                resource,
+                true,
+                "Created",
+                "the archive keeps the moment "
+                    + time
+                    + (snapshot.has("database")
+                        ? " of the earlier database " + snapshot.path("database").asText()
+                        : ""),
+                clock),
         snapshot.path("name").asText(),
         time,
         snapshot.path("hlc").asText(),
@@ -44,7 +53,8 @@ final class SnapshotReport {
     Optional<SnapshotStatus> before = Optional.ofNullable(resource.getStatus());
     return new SnapshotStatus(
         resource.getMetadata().getGeneration(),
-        conditions(resource, false, reason, message, clock),
+        // An expired snapshot has done what its resource has asked for.
+        conditions(resource, reason.equals(EXPIRED), reason, message, clock),
         before.map(SnapshotStatus::name).orElse(null),
         before.map(SnapshotStatus::time).orElse(null),
         before.map(SnapshotStatus::hlc).orElse(null),
@@ -57,7 +67,11 @@ final class SnapshotReport {
         Optional.ofNullable(resource.getStatus()).map(SnapshotStatus::expires);
     return expires.filter(time -> !Instant.parse(time).isAfter(clock.instant())).isPresent()
         ? notReady(resource, EXPIRED, "the snapshot expired at " + expires.get(), clock)
-        : notReady(resource, MISSING, "the archive does not have the snapshot any more", clock);
+        : notReady(
+            resource,
+            MISSING,
+            "the archive does not have the snapshot any more: delete this resource",
+            clock);
   }
 
   private static List<ConditionState> conditions(
@@ -65,7 +79,7 @@ final class SnapshotReport {
     var conditions =
         new Conditions(before(resource), resource.getMetadata().getGeneration(), clock);
     conditions.add(READY, ready, reason, message);
-    return conditions.list();
+    return conditions.judged();
   }
 
   /** The conditions of the previous pass. */

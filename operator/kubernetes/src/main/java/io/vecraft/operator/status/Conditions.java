@@ -51,4 +51,19 @@ public final class Conditions {
   public List<ConditionState> list() {
     return List.copyOf(now);
   }
+
+  /** The same, followed by their {@link Verdict}. */
+  public List<ConditionState> judged() {
+    if (now.stream()
+        .noneMatch(c -> c.type().equals(Verdict.STALLED) || c.type().equals(Verdict.RECONCILING))) {
+      Verdict.stalling(before, now)
+          .ifPresentOrElse(
+              cause -> add(Verdict.STALLED, true, cause.reason(), cause.message()),
+              () ->
+                  Verdict.pending(now)
+                      .ifPresent(cause ->
+                          add(Verdict.RECONCILING, true, cause.reason(), cause.message())));
+    }
+    return list();
+  }
 }

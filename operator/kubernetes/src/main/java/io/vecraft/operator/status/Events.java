@@ -29,26 +29,25 @@ public final class Events {
   private static final DateTimeFormatter MICROS =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
 
-  /** Reasons of conditions that a person should look at; others are steps on the way. */
+  /**
+   * Reasons of conditions that a person should look at, besides those that stall; others are steps
+   * on the way.
+   */
   private static final Set<String> PROBLEMS =
       Set.of(
           "Behind",
-          "Conflict",
           "Damaged",
           "DiskFilling",
           "DiskNearlyFull",
-          "DrainRefused",
           "Failed",
           "Gap",
-          "Missing",
           "NoLeader",
           "Owned",
           "Refused",
           "ReplacingMember",
           "SnapshotMissing",
           "Unreachable",
-          "VolumeTooSmall",
-          "WritesRefused");
+          "VolumeTooSmall");
 
   private final KubernetesClient client;
   private final Clock clock;
@@ -73,10 +72,12 @@ public final class Events {
     }
     Optional<ConditionState> was = of(type, before);
     // A new resource that is not ready yet needs no Event.
-    boolean changed = was.map(w -> !same(w, is.get())).orElseGet(() -> is.get().holds());
+    boolean changed =
+        was.map(w -> !same(w, is.get()))
+            .orElseGet(() -> is.get().holds() || Verdict.LASTING.contains(is.get().reason()));
     if (changed) {
       ConditionState state = is.get();
-      if (PROBLEMS.contains(state.reason())) {
+      if (PROBLEMS.contains(state.reason()) || Verdict.LASTING.contains(state.reason())) {
         failed(about, state.reason(), type, state.message());
       } else {
         done(about, state.reason(), type, state.message());

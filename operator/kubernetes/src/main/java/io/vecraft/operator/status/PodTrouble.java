@@ -22,10 +22,18 @@ import java.util.Set;
  * @param message one sentence with the names of the Pod and of what is wrong
  */
 public record PodTrouble(String reason, String message) {
+  /** Exit codes from here on are those of signals and of the container runtime. */
+  private static final int SIGNALS = 126;
+
   private static final String MEMORY = "OOMKilled";
 
   /** Kubernetes alternates between them; a message must not change with each attempt. */
   private static final Set<String> PULLS = Set.of("ErrImagePull", "ImagePullBackOff");
+
+  /** Whether it often ends by itself. */
+  public boolean mayPass() {
+    return Set.of("Unschedulable", "VolumePending", "Crashing").contains(reason);
+  }
 
   /** Reads it from the status of a Pod. */
   public static Optional<PodTrouble> of(Pod pod) {
@@ -104,6 +112,19 @@ public record PodTrouble(String reason, String message) {
               "OutOfMemory",
               "Pod %s was killed because it needs more memory than %s"
                   .formatted(name, limit(wanted))));
+    }
+    // A journal node leaves the reason why it has refused to start. Its next attempt may take
+    // minutes.
+    Optional<String> refusal =
+        last.filter(_ -> !name.matches(".*-etcd-\\d+"))
+            .map(ContainerStateTerminated::getMessage)
+            .filter(text -> !text.isBlank() && last.get().getExitCode() < SIGNALS);
+    if (refusal.isPresent()) {
+      return Optional.of(
+          new PodTrouble(
+              "StartRefused",
+              "the last start of Pod %s has failed: %s"
+                  .formatted(name, refusal.get().strip().replaceAll("\\s+", " "))));
     }
     if (reason.equals("CrashLoopBackOff")) {
       return Optional.of(

@@ -2,6 +2,7 @@ package io.vecraft.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -11,7 +12,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.vecraft.crd.cluster.ClusterStatus;
 import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.crd.common.ConditionState;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.control.ControllerSupervisors;
 import io.vecraft.operator.etcd.FakeMembers;
@@ -185,7 +188,8 @@ class ClusterReconcilerTest {
         """
         {"kind": "StatefulSet", "apiVersion": "apps/v1",
          "metadata": {"name": "main-journal", "namespace": "data", "generation": 1,
-                      "labels": {"app.kubernetes.io/component": "journal"}},
+                      "labels": {"app.kubernetes.io/component": "journal",
+                                 "app.kubernetes.io/managed-by": "vecraft-operator", "app.kubernetes.io/instance": "main"}},
          "spec": {"replicas": 3, "template": {"spec": {"containers": []}},
                   "volumeClaimTemplates": []}}
         """);
@@ -256,7 +260,8 @@ class ClusterReconcilerTest {
         "/apis/apps/v1/namespaces/data/statefulsets/main-journal",
         """
         {"kind": "StatefulSet", "apiVersion": "apps/v1",
-         "metadata": {"name": "main-journal", "namespace": "data", "generation": 1},
+         "metadata": {"name": "main-journal", "namespace": "data", "generation": 1,
+                      "labels": {"app.kubernetes.io/managed-by": "vecraft-operator", "app.kubernetes.io/instance": "main"}},
          "spec": {"replicas": 3, "template": {"spec": {"containers": []}},
                   "volumeClaimTemplates": []},
          "status": {"observedGeneration": 1, "replicas": 0}}
@@ -396,5 +401,61 @@ class ClusterReconcilerTest {
     UpdateControl<VecraftCluster> control = pass(cluster(""));
     assertThat(control.isNoUpdate()).isTrue();
     assertThat(kubernetes.writes()).isEmpty();
+  }
+
+  @Test
+  void foreignObjectsOfEveryKindAreLeftAlone() throws IOException {
+    pass(cluster(""));
+    List<String> paths =
+        kubernetes.writes().stream()
+            .filter(write -> write.matches("PATCH .*/main-(gateway|storage)(-certificate)?"))
+            .map(write -> write.substring("PATCH ".length()))
+            .distinct()
+            .toList();
+    assertThat(paths).hasSizeGreaterThan(5);
+    for (String path : paths) {
+      JsonNode own = kubernetes.find(path).getFirst();
+      kubernetes.remove(path);
+      // The operator's caches have only objects with its labels.
+      Context<VecraftCluster> cache = kubernetes.stillContext();
+      ObjectNode foreign = own.<ObjectNode>deepCopy().without("data");
+      foreign.withObject("/metadata").retain("name", "namespace");
+      kubernetes.put(path, foreign.toString());
+      ClusterStatus status =
+          reconciler.reconcile(cluster(""), cache).getResource().orElseThrow().getStatus();
+      assertThat(kubernetes.find(path).getFirst()).as(path).isEqualTo(foreign);
+      assertThat(status.condition("Stalled").map(ConditionState::reason))
+          .as(path)
+          .contains("Conflict");
+      kubernetes.put(path, own.toString());
+    }
+  }
+
+  @Test
+  void aVolumeCountsWithItsCapacityAndItsEarlierSizeIsAccepted() throws IOException {
+    VecraftCluster larger = cluster(", storage: {volume: {size: 20Gi}}");
+    pass(larger);
+    kubernetes.put(
+        "/api/v1/namespaces/data/persistentvolumeclaims/data-main-storage-0",
+        """
+        {"kind": "PersistentVolumeClaim", "apiVersion": "v1", "metadata": {"name": "data-main-storage-0"},
+         "spec": {"resources": {"requests": {"storage": "20Gi"}}},
+         "status": {"phase": "Bound", "capacity": {"storage": "10Gi"}}}
+        """);
+    assertThat(
+            pass(larger)
+                .getResource()
+                .orElseThrow()
+                .getStatus()
+                .condition("VolumesReady")
+                .orElseThrow()
+                .message())
+        .contains("has 10Gi");
+    ClusterStatus reverted =
+        pass(cluster(", storage: {volume: {size: 10Gi}}")).getResource().orElseThrow().getStatus();
+    assertThat(reverted.conditions())
+        .extracting(ConditionState::reason)
+        .contains("CannotShrink")
+        .doesNotContain("Failed", "Resizing");
   }
 }

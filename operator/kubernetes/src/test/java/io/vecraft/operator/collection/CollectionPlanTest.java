@@ -16,6 +16,8 @@ import io.vecraft.operator.collection.CollectionPlan.Action;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class CollectionPlanTest {
@@ -40,7 +42,7 @@ class CollectionPlanTest {
 
   private static Action plan(String more, String present) throws Exception {
     JsonNode is = new ObjectMapper().readTree(present);
-    Action action = CollectionPlan.of(spec(more), OWNER, "shared", Optional.of(is));
+    Action action = CollectionPlan.of(spec(more), "shared", Optional.of(is));
     return action instanceof CollectionPlan.Nothing
         ? ModelChange.next(spec(more), is)
             .flatMap(ModelChange::change)
@@ -51,8 +53,7 @@ class CollectionPlanTest {
 
   @Test
   void whatIsNotThereIsMadeWithItsDefaultsWrittenOut() {
-    assertThat(
-            CollectionPlan.of(spec(", schema: {year: integer}"), OWNER, "shared", Optional.empty()))
+    assertThat(CollectionPlan.of(spec(", schema: {year: integer}"), "shared", Optional.empty()))
         .hasToString(
             """
             Create[definition={"dimension":3,"metric":"cosine","shards":1,"time_travel_window_s":3600,\
@@ -63,7 +64,7 @@ class CollectionPlanTest {
   @Test
   void theLayoutOfTheGraphCanChange() throws Exception {
     String fast = ", index: {layout: fast}";
-    assertThat(CollectionPlan.of(spec(fast), OWNER, "shared", Optional.empty()).toString())
+    assertThat(CollectionPlan.of(spec(fast), "shared", Optional.empty()).toString())
         .contains("\"layout\":\"fast\"");
     assertThat(plan(fast, PRESENT).toString()).contains("{\"index\":{\"layout\":\"fast\"}}");
     String present = PRESENT.replace("\"none\"}", "\"none\",\"layout\":\"fast\"}");
@@ -86,10 +87,10 @@ class CollectionPlanTest {
     assertThat(plan(auto, PRESENT)).hasToString("Alter[change={\"index\":{\"layout\":\"auto\"}}]");
     assertThat(plan(compact, automatic))
         .hasToString("Alter[change={\"index\":{\"layout\":\"compact\"}}]");
-    assertThat(CollectionPlan.of(spec(auto), OWNER, "shared", Optional.empty()).toString())
+    assertThat(CollectionPlan.of(spec(auto), "shared", Optional.empty()).toString())
         .contains("\"layout\":\"auto\"");
     // Gateways of the first release refuse a layout.
-    assertThat(CollectionPlan.of(spec(compact), OWNER, "shared", Optional.empty()).toString())
+    assertThat(CollectionPlan.of(spec(compact), "shared", Optional.empty()).toString())
         .contains("\"quantization\":\"none\"")
         .doesNotContain("layout");
   }
@@ -107,8 +108,7 @@ class CollectionPlanTest {
     String three = PRESENT.replace("\"shards\"", "\"replicas\":3,\"shards\"");
     assertThat(plan(", replicas: 3", three)).isEqualTo(new CollectionPlan.Nothing());
     assertThat(plan("", three)).isEqualTo(new CollectionPlan.Nothing());
-    assertThat(
-            CollectionPlan.of(spec(", replicas: 1"), OWNER, "shared", Optional.empty()).toString())
+    assertThat(CollectionPlan.of(spec(", replicas: 1"), "shared", Optional.empty()).toString())
         .contains("\"replicas\":1");
   }
 
@@ -118,13 +118,13 @@ class CollectionPlanTest {
     JsonNode own =
         new ObjectMapper().readTree(PRESENT.replace("\"shards\"", "\"pool\":\"docs\",\"shards\""));
     assertThat(own.path("pool").asText()).isEqualTo("docs");
-    assertThat(CollectionPlan.of(spec(""), OWNER, "docs", Optional.empty()).toString())
+    assertThat(CollectionPlan.of(spec(""), "docs", Optional.empty()).toString())
         .contains("\"pool\":\"docs\"");
-    assertThat(CollectionPlan.of(spec(""), OWNER, "docs", Optional.of(shared)))
+    assertThat(CollectionPlan.of(spec(""), "docs", Optional.of(shared)))
         .hasToString("Alter[change={\"pool\":\"docs\"}]");
-    assertThat(CollectionPlan.of(spec(""), OWNER, "docs", Optional.of(own)))
+    assertThat(CollectionPlan.of(spec(""), "docs", Optional.of(own)))
         .isEqualTo(new CollectionPlan.Nothing());
-    assertThat(CollectionPlan.of(spec(""), OWNER, "shared", Optional.of(own)))
+    assertThat(CollectionPlan.of(spec(""), "shared", Optional.of(own)))
         .hasToString("Alter[change={\"pool\":\"shared\"}]");
   }
 
@@ -157,13 +157,34 @@ class CollectionPlanTest {
   }
 
   @Test
-  void aCollectionOfSomebodyElseIsNotTakenOver() throws Exception {
-    assertThat(plan("", PRESENT.replace("data/docs", "data/other")))
-        .isInstanceOfSatisfying(
-            CollectionPlan.Refuse.class, refuse -> assertThat(refuse.reason()).isEqualTo("Owned"));
-    assertThat(plan("", PRESENT.replace("kubernetes/data/docs", "")))
-        .isInstanceOfSatisfying(
-            CollectionPlan.Refuse.class, refuse -> assertThat(refuse.reason()).isEqualTo("Owned"));
+  void aCollectionIsTakenOverOnlyOnRequestAndNeverFromALivingOwner() {
+    var plain = new Collection();
+    plain.getMetadata().setName("docs");
+    plain.setSpec(spec(""));
+    var adopting = new Collection();
+    adopting.setMetadata(plain.getMetadata());
+    adopting.setSpec(spec(", adopt: true"));
+    Function<String, Ownership> of =
+        owner -> new Ownership(new ObjectMapper().createObjectNode().put("owner", owner));
+
+    assertThat(of.apply("kubernetes/elsewhere/docs").isOf(plain)).isTrue();
+    for (String owner : List.of("", "kubernetes/data/gone")) {
+      assertThat(of.apply(owner).obstacle(plain, Set.of()).orElseThrow()).contains("spec.adopt");
+      assertThat(of.apply(owner).obstacle(adopting, Set.of("other"))).isEmpty();
+    }
+    for (String owner : List.of("terraform", "kubernetes/data/other")) {
+      assertThat(of.apply(owner).obstacle(adopting, Set.of("other")).orElseThrow()).contains(owner);
+    }
+    var renamed = new Ownership(of.apply(OWNER).handOver("kubernetes/data/renamed"));
+    assertThat(new Ownership(renamed.handOver("")).obstacle(plain, Set.of())).isEmpty();
+  }
+
+  @Test
+  void whatCannotShrinkIsKeptAndNamed() throws Exception {
+    String grown = PRESENT.replace("\"shards\":1", "\"shards\":4");
+    assertThat(plan("", grown)).isEqualTo(new CollectionPlan.Nothing());
+    assertThat(CollectionPlan.kept(spec(""), new ObjectMapper().readTree(grown)))
+        .containsExactly("the declared field year", "4 shards");
   }
 
   private static final String OPEN_AI =
@@ -231,7 +252,9 @@ class CollectionPlanTest {
     assertThat(action)
         .isEqualTo(
             new CollectionPlan.Refuse(
-                "Conflict", what + " of the existing collection differs and cannot be changed"));
+                "Conflict",
+                what
+                    + " of the existing collection differs and cannot be changed: declare it as it is, or choose another name"));
   }
 
   @Test
@@ -239,7 +262,6 @@ class CollectionPlanTest {
     assertThat(
             CollectionPlan.of(
                     spec(OPEN_AI.formatted(", apiKey: big.one, sendDimension: true")),
-                    OWNER,
                     "shared",
                     Optional.empty())
                 .toString())
@@ -249,8 +271,7 @@ class CollectionPlanTest {
             "api_key_ref":"file:/etc/vecraft/embedding/big.one","send_dimension":true}}]\
             """);
     assertThat(
-            CollectionPlan.of(
-                    spec(", embedding: {provider: Hashing}"), OWNER, "shared", Optional.empty())
+            CollectionPlan.of(spec(", embedding: {provider: Hashing}"), "shared", Optional.empty())
                 .toString())
         .endsWith(",\"embedding\":{\"provider\":\"hashing\",\"dimension\":3}}]");
   }
@@ -264,8 +285,7 @@ class CollectionPlanTest {
             OPEN_AI.formatted(""),
             OPEN_AI.formatted(", apiKey: e, sendDimension: true"))) {
       var made =
-          (CollectionPlan.Create)
-              CollectionPlan.of(spec(embedding), OWNER, "shared", Optional.empty());
+          (CollectionPlan.Create) CollectionPlan.of(spec(embedding), "shared", Optional.empty());
       String answer = made.definition().put("owner", OWNER).toString();
       assertThat(plan(embedding, answer)).as(answer).isEqualTo(new CollectionPlan.Nothing());
     }
@@ -304,7 +324,7 @@ class CollectionPlanTest {
   @Test
   void aLocalModelMatchesWhateverTheGatewaysAddFromItsFiles() throws Exception {
     String wanted = ", embedding: {provider: ONNX, model: a/b, options: {queryPrefix: 'q: '%s}}";
-    assertThat(CollectionPlan.of(spec(wanted.formatted("")), OWNER, "shared", Optional.empty()))
+    assertThat(CollectionPlan.of(spec(wanted.formatted("")), "shared", Optional.empty()))
         .asString()
         .contains(
             """
@@ -333,9 +353,7 @@ class CollectionPlanTest {
     }
     String rare = wanted.formatted(", includePrompt: false, truncationSide: left");
     String sent = "\"include_prompt\":false,\"truncation_side\":\"left\"";
-    assertThat(CollectionPlan.of(spec(rare), OWNER, "shared", Optional.empty()))
-        .asString()
-        .contains(sent);
+    assertThat(CollectionPlan.of(spec(rare), "shared", Optional.empty())).asString().contains(sent);
     assertThat(plan(rare, completed.replace("\"digest\"", sent + ",\"digest\"")))
         .isEqualTo(new CollectionPlan.Nothing());
   }

@@ -79,14 +79,18 @@ class PlannedFieldsTest {
     } else {
       assertThat(there).isInstanceOf(CollectionPlan.Refuse.class);
     }
-    if (sample.hasDefault()) {
+    if (sample.path().equals("shards")) {
+      assertThat(plan(plain, Optional.of(withField)))
+          .as("shards are kept")
+          .isEqualTo(new CollectionPlan.Nothing());
+    } else if (sample.hasDefault()) {
       assertThat(plan(plain, Optional.of(withField))).hasSameClassAs(there);
     }
   }
 
   private static Action plan(ObjectNode spec, Optional<JsonNode> present) {
     CollectionSpec read = new KubernetesSerialization().convertValue(spec, CollectionSpec.class);
-    return CollectionPlan.of(read, OWNER, "shared", present);
+    return CollectionPlan.of(read, "shared", present);
   }
 
   private static ObjectNode described(ObjectNode spec) {

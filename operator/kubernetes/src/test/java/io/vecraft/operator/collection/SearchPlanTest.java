@@ -37,7 +37,7 @@ class SearchPlanTest {
       """;
 
   private static Action plan(String spec, Optional<JsonNode> present) {
-    return CollectionPlan.of(YAML.unmarshal(spec, CollectionSpec.class), "me", "shared", present);
+    return CollectionPlan.of(YAML.unmarshal(spec, CollectionSpec.class), "shared", present);
   }
 
   private static Action edited(String before, String after) {

@@ -55,7 +55,7 @@ class GatewayTest {
 
   @Test
   void aNodeIsToldWithABodyAndToStayWithNone() throws Exception {
-    assertThat(gateway().leave("s-1")).isTrue();
+    assertThat(gateway().leave("s-1", false)).isTrue();
     gateway().stay("s-1");
     assertThat(asked).containsExactly("PUT /v1/nodes/s-1/drain {}", "DELETE /v1/nodes/s-1/drain ");
   }
@@ -64,7 +64,7 @@ class GatewayTest {
   void aNodeThatNobodyKnowsCannotLeaveAndMayStay() throws Exception {
     status = 404;
     answer = "{\"error\":{\"code\":\"not_found\",\"message\":\"no node\",\"field\":\"node\"}}";
-    assertThat(gateway().leave("s-1")).isFalse();
+    assertThat(gateway().leave("s-1", false)).isFalse();
     gateway().stay("s-1");
   }
 
@@ -72,7 +72,7 @@ class GatewayTest {
   void gatewaysThatDoNotKnowThePathSayNothingOfANode() {
     status = 404;
     answer = "{\"error\":{\"code\":\"not_found\",\"message\":\"there is nothing\"}}";
-    assertThatThrownBy(() -> gateway().leave("s-1")).isInstanceOf(GatewayException.class);
+    assertThatThrownBy(() -> gateway().leave("s-1", false)).isInstanceOf(GatewayException.class);
   }
 
   @Test
@@ -101,7 +101,7 @@ class GatewayTest {
   void aRefusalIsNoAnswerForLater() {
     status = 409;
     answer = "{\"error\":{\"code\":\"conflict\",\"message\":\"too few\"}}";
-    assertThatThrownBy(() -> gateway().leave("s-1"))
+    assertThatThrownBy(() -> gateway().leave("s-1", false))
         .isInstanceOfSatisfying(GatewayException.class, e -> assertThat(e.isTransient()).isFalse())
         .hasMessage("too few [conflict]");
   }

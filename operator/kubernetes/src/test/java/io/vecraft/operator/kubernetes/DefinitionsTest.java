@@ -90,7 +90,7 @@ class DefinitionsTest {
       textBlock =
           """
           cluster-everything | {"journal":{"replicas":3}} | the number of journal replicas cannot be changed yet
-          cluster-everything | {"journal":{"dataPartitions":4}} | dataPartitions cannot become smaller
+          cluster-everything | {"journal":{"dataPartitions":4}} |
           cluster-everything | {"storage":{"volume":{"storageClass":"slow"}}} | storageClass cannot be changed
           cluster-everything | {"etcd":{"managed":{"replicas":3}}} | the number of etcd replicas cannot be changed yet
           cluster-everything | {"etcd":{"managed":null,"external":{"endpoints":["http://e:2379"]}}} | cannot move between a managed and an external etcd
@@ -113,7 +113,11 @@ class DefinitionsTest {
           schedule-everything | {"schedule":"0 4 * * *","timeZone":null,"suspend":false} |
           cluster-issuers | {"authentication":{"issuers":null},"audit":null} |
           apikey-everything | {"secretName":"other"} | cluster and secretName cannot be changed
-          apikey-everything | {"grants":["read"],"rotateAfterDays":null,"rotationSerial":3} |
+          apikey-everything | {"grants":["read"],"rotateAfterDays":null,"rotationSerial":202612311300} |
+          collection-everything | {"storage":{"resources":{"limits":{"memory":"2GB"}}}} | spec.storage.resources.limits.memory
+          cluster-issuers | {"archive":{"url":"s3://b","windowSeconds":600}} | at least 3600
+          cluster-issuers | {"pods":{"labels":{"app.kubernetes.io/part-of":"shop"}}} |
+          cluster-issuers | {"restore":{"ifArchived":true}} | restore needs a url
           policy-everything | {"cluster":"other"} | cluster cannot be changed
           policy-everything | {"roles":null,"groups":[]} |
           collection-everything | {"cluster":"other"} | cluster cannot be changed
@@ -123,19 +127,19 @@ class DefinitionsTest {
           collection-vector-alone | {"standbyEmbedding":{"provider":"Hashing"}} | standbyEmbedding needs embedding
           collection-everything | {"embedding":{"dimension":5}} | embedding.dimension must equal vector.dimension
           collection-everything | {"standbyEmbedding":{"provider":"Hashing","dimension":5,"passages":{}}} |
-          collection-everything | {"shards":2} | the number of shards can only grow
+          collection-everything | {"shards":2} |
           collection-everything | {"index":{"m":16}} | m cannot be changed
           collection-everything | {"embedding":{"model":"other"},"vector":{"dimension":5}} |
           collection-everything | {"embedding":{"sendDimension":null}} |
           collection-everything | {"embedding":null} | embedding cannot be added or removed
           collection-vector-alone | {"embedding":{"provider":"Hashing"}} | embedding cannot be added or removed
           collection-texts | {"vector":{"dimension":3}} | vector cannot be added or removed
-          collection-texts | {"textFields":{"title":null}} | text fields cannot be removed
-          collection-texts | {"vectors":{"image":null}} | named vectors cannot be removed
+          collection-texts | {"textFields":{"title":null}} |
+          collection-texts | {"vectors":{"image":null}} |
           collection-texts | {"textFields":{"body":{"weight":3}},"vectors":{"more":{"dimension":2}},"ttl":null} |
           collection-hashing | {"embedding":{"sendDimension":null},"timeTravelWindowSeconds":60} |
-          collection-everything | {"schema":{"year":"float"}} | declared fields cannot be removed
-          collection-everything | {"schema":{"year":null}} | declared fields cannot be removed
+          collection-everything | {"schema":{"year":"float"}} | declared fields keep their types
+          collection-everything | {"schema":{"year":null}} |
           collection-everything | {"schema":{"month":"integer"},"timeTravelWindowSeconds":60,"deletionPolicy":"Retain"} |
           """)
   void change(String name, String change, String expected) throws IOException {

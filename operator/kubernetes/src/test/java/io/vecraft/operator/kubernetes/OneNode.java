@@ -83,6 +83,25 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
     client.load(Files.newInputStream(CHARTS.resolve("install.yaml"))).serverSideApply();
   }
 
+  /** Writes the file with which other programs reach it. */
+  Path kubeconfig(Path folder) throws IOException {
+    return Files.writeString(folder.resolve("kubeconfig"), container.getKubeConfigYaml());
+  }
+
+  /** What explains a failure in a namespace. */
+  String describe(String namespace) throws IOException, InterruptedException {
+    return exec("kubectl", "-n", namespace, "get", "pods,events")
+        + exec(
+            "kubectl",
+            "-n",
+            namespace,
+            "logs",
+            "-l",
+            "app.kubernetes.io/component=journal",
+            "--tail=40")
+        + exec("kubectl", "-n", "vecraft-system", "logs", "deploy/vecraft-operator", "--tail=100");
+  }
+
   /** Address of {@link ThreeNodes#NODE_PORT}. */
   URI endpoint() {
     return URI.create(

@@ -18,16 +18,13 @@ import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.snapshot.VecraftSnapshot;
 import io.vecraft.crd.snapshot.VecraftSnapshotSchedule;
 import java.io.ByteArrayInputStream;
-import java.io.File;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,8 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class RestoredClusterTest {
   private static final String NAMESPACE = "restored";
   private static final String VECTORS = "/v1/collections/documents/vectors";
-  private static final String URL =
-      "s3://backups/small?region=us-east-1&endpoint=http://store.s3.svc:9000";
+  private static final String URL = ObjectStorePod.url("small");
   private static final String PLACE =
       "{\"url\": \"%s\", \"credentialsSecret\": \"archive\", \"keySecret\": \"archive-keys\"}"
           .formatted(URL);
@@ -60,7 +56,7 @@ class RestoredClusterTest {
   @Test
   void aDeletedClusterReturnsWithItsData() throws Exception {
     try {
-      startStore();
+      ObjectStorePod.start(node);
       node.installOperator();
       client
           .resource(
@@ -122,8 +118,6 @@ class RestoredClusterTest {
       System.out.println(
           node.exec("kubectl", "-n", NAMESPACE, "logs", "small-journal-0", "--tail=100"));
       throw e;
-    } finally {
-      client.namespaces().withName("s3").delete();
     }
   }
 
@@ -227,37 +221,6 @@ class RestoredClusterTest {
 
   private String journalContainer() {
     return journal().get().getStatus().getContainerStatuses().getFirst().getContainerID();
-  }
-
-  private void startStore() throws IOException, InterruptedException {
-    node.exec("mkdir", "-p", "/var/s3/data/backups");
-    node.copy(minio(), "/var/s3/minio");
-    client
-        .load(Files.newInputStream(Path.of("src/test/resources/restore/store.yaml")))
-        .serverSideApply();
-    await(
-        "the S3 server runs",
-        () ->
-            client
-                .pods()
-                .inNamespace("s3")
-                .withName("store")
-                .get()
-                .getStatus()
-                .getPhase()
-                .equals("Running"));
-  }
-
-  /** As VECRAFT_MINIO says, else from the PATH. */
-  private static Path minio() {
-    return Optional.ofNullable(System.getenv("VECRAFT_MINIO"))
-        .map(Path::of)
-        .or(() ->
-            Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, "minio"))
-                .filter(Files::isExecutable)
-                .findFirst())
-        .orElseThrow(() -> new IllegalStateException("there is no minio; VECRAFT_MINIO names one"));
   }
 
   /**

@@ -47,7 +47,7 @@ class UpgradeTest implements TellWhy.Teller {
     upgrade(Release.last());
   }
 
-  /** The last release already has every field of today's definitions, and today's level. */
+  /** The last release already has today's level. */
   @Test
   void anUpgradeBringsNewFieldsAndTheNextLevel() throws Exception {
     upgrade(Release.ofLowerLevel());

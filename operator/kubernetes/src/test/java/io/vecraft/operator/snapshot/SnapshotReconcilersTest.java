@@ -152,7 +152,7 @@ class SnapshotReconcilersTest {
     snapshots.clear();
     assertThat(pass(snapshot, NOW).reason()).isEqualTo("Missing");
     assertThat(pass(snapshot, NOW.plusSeconds(86_400)).reason()).isEqualTo("Expired");
-    assertThat(requests.stream().filter(r -> r.startsWith("POST"))).hasSize(2);
+    assertThat(requests.stream().filter(r -> r.startsWith("POST"))).hasSize(1);
   }
 
   @Test
@@ -195,9 +195,12 @@ class SnapshotReconcilersTest {
   }
 
   @Test
-  void aNameInUseIsRefused() {
-    snapshots.put("weekly", JSON.createObjectNode().put("request", "another"));
-    ConditionState ready = pass(resource(VecraftSnapshot.class, "", ""), NOW);
+  void aNameInUseIsAdoptedUnlessItHasAnotherMoment() {
+    snapshots.put("weekly", JSON.createObjectNode().put("request", "another").put("hlc", "5"));
+    VecraftSnapshot returned = resource(VecraftSnapshot.class, "", "");
+    assertThat(pass(returned, NOW).holds()).isTrue();
+    assertThat(returned.getStatus().hlc()).isEqualTo("5");
+    ConditionState ready = pass(resource(VecraftSnapshot.class, "", ", at: '6'"), NOW);
     assertThat(ready.reason()).isEqualTo("Refused");
     assertThat(ready.message()).contains("told by the gateway");
   }

@@ -1,7 +1,9 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.journal.archive.ArchiveRetention;
+import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.log.server.SpaceSettings;
 import io.vecraft.program.assembly.EngineLimit;
@@ -9,7 +11,10 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.role.JournalMembers;
 import io.vecraft.program.role.JournalProcess;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -160,13 +165,27 @@ public final class JournalServeCommand implements Callable<Integer> {
                   new SpaceSettings(journalDiskPercent, journalKeepBytes),
                   archive.settings(),
                   Duration.ofMillis(archiveCleaningMs),
-                  restore.settings()));
+                  restore.settings(),
+                  restore.ifArchived));
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
+    } catch (VecraftException | StoreException e) {
+      leaveForKubernetes(String.valueOf(e.getMessage()));
+      throw e;
     }
     Running running = Running.closing(DirectoryWatch.start(data).guarding(process));
     new Output(spec.commandLine().getOut())
         .line("Vecraft journal node %s is ready at %s", node.name, process.address());
     return running.await();
+  }
+
+  /** Kubernetes puts this file into the Pod's status, from where the operator reports it. */
+  private static void leaveForKubernetes(String reason) {
+    try {
+      Files.writeString(
+          Path.of("/dev/termination-log"), reason, StandardOpenOption.TRUNCATE_EXISTING);
+    } catch (IOException _) {
+      // Elsewhere there is no such file, and the reason is printed anyway.
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.vecraft.program.cli.serve;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.vecraft.common.Deadline;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalTls;
 import io.vecraft.common.tls.IdentityFiles;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** The options of every process of a cluster. */
@@ -52,6 +55,12 @@ final class NodeOptions {
       defaultValue = "",
       description = "What fails together with this machine; replicas are spread over zones.")
   String zone = "";
+
+  @Option(
+      names = "--zone-file",
+      paramLabel = "FILE",
+      description = "File with the zone. If it stays empty for 30 seconds, --zone holds.")
+  Optional<Path> zoneFile = Optional.empty();
 
   @Option(
       names = "--etcd",
@@ -164,7 +173,7 @@ final class NodeOptions {
           HostAndPort.of(listen),
           advertise.map(HostAndPort::of),
           ops.map(HostAndPort::of),
-          zone,
+          zoneFile.flatMap(NodeOptions::awaitZone).orElse(zone),
           etcdSettings(),
           internalTls(),
           plaintext,
@@ -217,5 +226,22 @@ final class NodeOptions {
     } catch (IOException e) {
       throw new UsageException("the password in " + file + " cannot be read: " + e.getMessage());
     }
+  }
+
+  /** On Kubernetes the operator fills the file once the Pod has a node. */
+  private static Optional<String> awaitZone(Path file) {
+    try {
+      for (Deadline end = Deadline.afterMillis(30_000); !end.passed(); ) {
+        String text = Files.readString(file).strip();
+        if (!text.isEmpty()) {
+          return Optional.of(text);
+        }
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
+      }
+    } catch (IOException e) {
+      throw new UsageException("--zone-file cannot be read: " + e);
+    }
+    LoggerFactory.getLogger(NodeOptions.class).warn("{} is empty, so --zone holds", file);
+    return Optional.empty();
   }
 }

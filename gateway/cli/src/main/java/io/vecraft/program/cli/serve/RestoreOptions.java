@@ -43,8 +43,18 @@ final class RestoreOptions {
       description = "As --archive-key-file, for --restore-from.")
   Optional<Path> keyFile = Optional.empty();
 
+  @Option(
+      names = "--restore-if-archived",
+      description =
+          "Begin empty if the archive is empty, and else restore the newest descendant of its database, or of --restore-cluster.")
+  boolean ifArchived;
+
   /** The moment; {@link UsageException} when the place cannot be an archive. */
   Optional<Past> settings() {
+    if (ifArchived && (place.isEmpty() || !moment.equals("latest"))) {
+      throw new UsageException(
+          "--restore-if-archived needs --restore-from, and restores only the latest moment");
+    }
     try {
       return place.map(p ->
           new Past(

@@ -16,6 +16,9 @@ import java.util.UUID;
  * @param common of a fork: the last version that both journals share; 0 if that is not known
  */
 public record Claim(String name, Writer writer, String origin, long common) {
+  /** Begins the origin of a restored database, and is followed by the id of its source. */
+  public static final String RESTORED_FROM = "restored from ";
+
   private static final int MILLIS_DIGITS = 15;
 
   /** What is stated. */
@@ -80,6 +83,11 @@ public record Claim(String name, Writer writer, String origin, long common) {
 
   private static long millis(String name) {
     return Long.parseLong(name.substring(0, MILLIS_DIGITS));
+  }
+
+  /** When it was made, by the clock of its writer. */
+  public long millis() {
+    return millis(name);
   }
 
   public Kind kind() {

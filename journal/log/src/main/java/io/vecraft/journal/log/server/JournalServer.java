@@ -19,6 +19,7 @@ import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendBatchResponse;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.ArchiveStatus;
+import io.vecraft.proto.journal.DatabaseOrigin;
 import io.vecraft.proto.journal.DiskStatus;
 import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.FindRememberedResponse;
@@ -69,6 +70,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   private final Admission admission;
   private final OldSegments oldSegments;
   private volatile Optional<ArchiveProgress> archive = Optional.empty();
+  private volatile Optional<Supplier<DatabaseOrigin>> origin = Optional.empty();
   private final Map<TailSession, Integer> tails = new ConcurrentHashMap<>();
   private final AtomicLong tailCount = new AtomicLong();
   private final Optional<BackgroundLoop> scrubber;
@@ -406,8 +408,14 @@ public final class JournalServer implements JournalApi, AutoCloseable {
             .setLimit(space.limit())
             .setFree(space.free())
             .setProblem(diskProblem().orElse(""));
+    origin.map(Supplier::get).ifPresent(status::setOrigin);
     archive.ifPresent(progress -> status.setArchive(describe(progress)));
     return status.build();
+  }
+
+  /** Adds the origin of the cluster to its status. */
+  public void describeOrigin(Supplier<DatabaseOrigin> value) {
+    origin = Optional.of(value);
   }
 
   private static ArchiveStatus describe(ArchiveProgress progress) {

@@ -155,4 +155,9 @@ public final class ControlStep {
     }
     return secret;
   }
+
+  /** Ends a hosted controller. */
+  public void end() {
+    controls.end(cluster);
+  }
 }

@@ -94,7 +94,9 @@ public final class EtcdObjects {
         all.labels(),
         all.annotations(),
         null,
-        all.platformUser());
+        all.platformUser(),
+        null,
+        null);
   }
 
   private static PodTemplateSpec marked(PodTemplateSpec pod, EtcdTemplate template) {

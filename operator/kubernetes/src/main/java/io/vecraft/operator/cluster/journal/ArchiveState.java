@@ -3,6 +3,7 @@ package io.vecraft.operator.cluster.journal;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * How far the journal of a cluster is archived.
@@ -26,6 +27,11 @@ public record ArchiveState(String reason, String message) {
   private static final String MISSING_PREFIX = "the archive is missing: ";
   private static final String FORK_PREFIX = "the archive has a fork: ";
 
+  /** The ends of those problems that have advice for a person. */
+  private static final Pattern REFUSAL =
+      Pattern.compile(
+          "\\(status [34]\\d\\d \\w*\\); .*|the store answers, but .*|encrypted with key .*");
+
   public boolean isReady() {
     return reason.equals(ARCHIVING);
   }
@@ -40,6 +46,7 @@ public record ArchiveState(String reason, String message) {
     return ofProblem(cluster, MISSING, MISSING_PREFIX)
         .or(() -> ofProblem(cluster, FORKED, FORK_PREFIX))
         .or(() -> ofProblem(cluster, GAP, GAP_PREFIX))
+        .or(() -> ofRefusal(cluster))
         .or(() -> ofLag(cluster));
   }
 
@@ -51,6 +58,16 @@ public record ArchiveState(String reason, String message) {
         .filter(problem -> problem.contains(prefix))
         .findFirst()
         .map(problem -> new ArchiveState(reason, problem.substring(problem.indexOf(prefix))));
+  }
+
+  /** The name of the object is left out, because it changes with each attempt. */
+  private static Optional<ArchiveState> ofRefusal(JsonNode cluster) {
+    return cluster
+        .path("journal_nodes")
+        .valueStream()
+        .flatMap(node -> REFUSAL.matcher(node.path("archive_problem").asText()).results())
+        .findFirst()
+        .map(found -> new ArchiveState("Refused", "nothing is archived: " + found.group()));
   }
 
   private static Optional<ArchiveState> ofLag(JsonNode cluster) {

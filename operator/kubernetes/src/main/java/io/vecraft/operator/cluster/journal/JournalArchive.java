@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +33,8 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
 
   public static JournalArchive of(ClusterSpec spec) {
     return new JournalArchive(
-        Optional.ofNullable(spec.archive()), Optional.ofNullable(spec.restore()));
+        Optional.ofNullable(spec.archive()),
+        Optional.ofNullable(spec.restore()).map(restore -> restore.or(spec.archive())));
   }
 
   /** For nodes that a cluster is not created with. */
@@ -51,6 +53,9 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
     restore.ifPresent(spec -> {
       arguments.add("--restore-from=" + spec.url());
       arguments.add("--restore-to=" + spec.to());
+      if (spec.onlyIfArchived()) {
+        arguments.add("--restore-if-archived");
+      }
       Optional.ofNullable(spec.cluster()).ifPresent(id -> arguments.add("--restore-cluster=" + id));
     });
     arguments.addAll(checkpoints());
@@ -112,6 +117,22 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
                 .endSecret()
                 .build())
         .toList();
+  }
+
+  /**
+   * Names the first of its Secrets that does not exist. Their volumes are optional, so Pods start.
+   */
+  public Optional<String> missingSecret(Predicate<String> exists) {
+    return secrets().entrySet().stream()
+        .filter(secret -> !exists.test(secret.getValue()))
+        .findFirst()
+        .map(secret ->
+            "Secret %s does not exist: create it, or correct %s"
+                .formatted(
+                    secret.getValue(),
+                    secret.getKey().endsWith(KEY)
+                        ? secret.getKey().replace(KEY, ".keySecret")
+                        : secret.getKey() + ".credentialsSecret"));
   }
 
   /** Names of Secrets, by the names of their volumes. */

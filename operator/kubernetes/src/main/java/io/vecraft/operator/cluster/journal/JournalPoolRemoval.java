@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.engine.Gateway;
@@ -88,8 +89,7 @@ public final class JournalPoolRemoval {
   }
 
   private void remove(StatefulSet set, String name) {
-    client.services().inNamespace(names.namespace()).withName(name).delete();
-    client.network().v1().networkPolicies().inNamespace(names.namespace()).withName(name).delete();
+    ForeignObjects.deleteOwn(client, set);
     if (set.getMetadata().getDeletionTimestamp() == null) {
       client.resource(set).delete();
     }

@@ -2,6 +2,7 @@ package io.vecraft.operator.cluster.journal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.vecraft.crd.cluster.JournalSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.crd.partition.JournalPartitionSpec;
@@ -92,6 +93,20 @@ public final class PartitionsStep {
     return open >= wanted
         ? Optional.empty()
         : Optional.of("%d of %d data partitions are open".formatted(open, wanted));
+  }
+
+  /**
+   * Says so if the journal has more data partitions than the resource and the controller ask for.
+   */
+  public static Optional<String> kept(JournalSpec journal, int storageNodes, int resources) {
+    int asked =
+        Math.max(
+            journal.dataPartitions(),
+            ControlledPartitions.atLeast(
+                storageNodes, journal.replicas(), journal.dataNodeCount()));
+    return Optional.of(resources - OTHERS)
+        .filter(open -> open > asked)
+        .map("the journal keeps its %d data partitions"::formatted);
   }
 
   /** The fields that the operator owns; users own those of the placement. */

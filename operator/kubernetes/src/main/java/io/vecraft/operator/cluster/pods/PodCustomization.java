@@ -6,7 +6,11 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.vecraft.crd.cluster.PodSettings;
+import io.vecraft.crd.cluster.PodVolume;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PodCustomization {
   private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
+
+  /** Keeps the names of further volumes apart from the operator's. */
+  private static final String FURTHER = "user-";
 
   private PodCustomization() {}
 
@@ -70,11 +77,32 @@ public final class PodCustomization {
         .withPriorityClassName(
             Optional.ofNullable(settings.priorityClassName())
                 .orElse(template.getSpec().getPriorityClassName()))
+        .removeMatchingFromVolumes(volume ->
+            settings.volumes().stream()
+                .anyMatch(own -> volume.getName().equals(FURTHER + own.name())))
+        .addAllToVolumes(settings.volumes().stream().map(PodCustomization::volume).toList())
         .editFirstContainer()
+        .addAllToVolumeMounts(
+            settings.volumeMounts().stream()
+                .map(mount ->
+                    new VolumeMountBuilder(mount).withName(FURTHER + mount.getName()).build())
+                .toList())
         .withEnv(
             environment(template.getSpec().getContainers().getFirst().getEnv(), settings.env()))
         .endContainer()
         .endSpec()
+        .build();
+  }
+
+  private static Volume volume(PodVolume given) {
+    return new VolumeBuilder()
+        .withName(FURTHER + given.name())
+        .withSecret(given.secret())
+        .withConfigMap(given.configMap())
+        .withPersistentVolumeClaim(given.persistentVolumeClaim())
+        .withEmptyDir(given.emptyDir())
+        .withImage(given.image())
+        .withCsi(given.csi())
         .build();
   }
 

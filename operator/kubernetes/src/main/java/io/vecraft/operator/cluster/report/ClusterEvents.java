@@ -34,6 +34,7 @@ public final class ClusterEvents {
       events.changed(resource, ClusterReport.READY, before, now.conditions());
     }
     events.changed(resource, ClusterReport.PAUSED, before, now.conditions());
+    events.changed(resource, DatabaseReport.RESTORED, before, now.conditions());
     // These need no Event until they have failed.
     for (String type : List.of(ClusterReport.DISK_SPACE, ClusterReport.ARCHIVE)) {
       boolean failed =

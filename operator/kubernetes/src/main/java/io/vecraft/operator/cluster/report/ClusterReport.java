@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ClusterStatus;
+import io.vecraft.crd.cluster.DatabaseStatus;
 import io.vecraft.crd.cluster.JournalSpec;
 import io.vecraft.crd.cluster.QueryStatus;
 import io.vecraft.crd.cluster.VecraftCluster;
@@ -21,11 +22,16 @@ import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Decision;
 import io.vecraft.operator.status.Conditions;
 import io.vecraft.operator.status.PodTrouble;
+import io.vecraft.operator.status.Verdict;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +47,20 @@ public final class ClusterReport {
   static final String ROLLED_OUT = "RolledOut";
   static final String PAUSED = "Paused";
   static final String DISK_SPACE = "DiskSpace";
-  static final String ARCHIVE = "ArchiveReady";
+  public static final String ARCHIVE = "ArchiveReady";
+  public static final String VOLUMES = "VolumesReady";
 
   /** Reason while fewer Pods than desired are ready. */
   static final String NOT_READY = "NotReady";
 
   /** Conditions that do not make a cluster unready. */
   private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE);
+
+  /** Conditions that only describe. */
+  private static final Set<String> REMARKS = Set.of(PAUSED, DatabaseReport.RESTORED);
+
+  /** A cluster may add machines or volumes, and Pods that start together may crash, for so long. */
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static final String ROLLING = "Rolling";
 
@@ -70,6 +83,7 @@ public final class ClusterReport {
    * @param report of the journal and storage nodes
    * @param trouble first cause why Pods are not ready
    * @param problems of the steps of this pass, by name of the step
+   * @param findings further conditions
    */
   public record Observed(
       Map<String, StatefulSet> statefulSets,
@@ -85,7 +99,8 @@ public final class ClusterReport {
       Optional<String> replaced,
       NodeReport report,
       Optional<PodTrouble> trouble,
-      Map<Step, String> problems) {
+      Map<Step, String> problems,
+      List<Finding> findings) {
 
     public Observed with(PodTrouble found) {
       return new Observed(
@@ -102,7 +117,8 @@ public final class ClusterReport {
           replaced,
           report,
           Optional.of(found),
-          problems);
+          problems,
+          findings);
     }
 
     /** Groups of Pods in the order of their dependencies. */
@@ -119,6 +135,9 @@ public final class ClusterReport {
 
   /** A step of a pass; all of them run even if some fail. */
   public enum Step {
+    /** Any step that has met a foreign object. */
+    FOREIGN,
+    ZONES,
     SECRETS,
     VOLUMES,
     ETCD,
@@ -140,12 +159,31 @@ public final class ClusterReport {
     var areas =
         new Conditions(before.map(ClusterStatus::conditions).orElse(List.of()), generation, clock);
     areas(resource, names, observed, areas);
+    Optional<DatabaseStatus> known = before.map(ClusterStatus::database);
+    Optional<DatabaseStatus> database =
+        observed
+            .report()
+            .database()
+            .map(now -> now.status(resource.getSpec(), known))
+            .or(() -> known);
+    Optional<Finding> restored =
+        Optional.ofNullable(resource.getSpec().restore())
+            .flatMap(wanted -> database.flatMap(is -> DatabaseReport.restored(wanted, is)));
+    Stream.concat(observed.findings().stream(), restored.stream())
+        .forEach(f -> areas.add(f.type(), f.holds(), f.reason(), f.message()));
     ready(resource, observed, areas.list(), conditions);
     areas.list().forEach(c -> conditions.add(c.type(), c.status(), c.reason(), c.message()));
+    stall(observed, conditions, clock);
+    // The operator would send its key to the foreign Service.
+    boolean isTaken =
+        observed
+            .problems()
+            .getOrDefault(Step.FOREIGN, "")
+            .contains("Service " + names.of(Component.GATEWAY) + " ");
     return new ClusterStatus(
         generation,
-        conditions.list(),
-        endpoint(resource, names),
+        conditions.judged(),
+        isTaken ? null : endpoint(resource, names),
         resource.getSpec().authentication().secret().orElse(names.bootstrapKey()),
         new QueryStatus(
             Optional.ofNullable(observed.deployments().get(names.of(Component.QUERY)))
@@ -154,7 +192,48 @@ public final class ClusterReport {
                 .orElse(0),
             selector(names)),
         PodCounts.of(names, observed),
-        version(resource, conditions.list(), before));
+        version(resource, conditions.list(), before),
+        database.orElse(null));
+  }
+
+  /**
+   * The causes that no reason of a condition shows. A missing Secret explains the trouble of Pods.
+   */
+  private static void stall(Observed observed, Conditions conditions, Clock clock) {
+    Predicate<ConditionState> isOld =
+        c ->
+            !c.holds()
+                && Instant.parse(c.lastTransitionTime()).plus(PATIENCE).isBefore(clock.instant());
+    observed
+        .trouble()
+        .filter(_ -> observed.findings().stream().noneMatch(found -> found.type().equals(ARCHIVE)))
+        .filter(trouble -> !trouble.mayPass() || isOld.test(conditions.list().getFirst()))
+        .or(() ->
+            conditions.list().stream()
+                .filter(c -> c.type().equals(VOLUMES) && isOld.test(c))
+                .findFirst()
+                .map(c -> new PodTrouble(c.reason(), c.message())))
+        .ifPresent(
+            trouble -> conditions.add(Verdict.STALLED, true, trouble.reason(), trouble.message()));
+  }
+
+  /** The status while a cluster stops, is stopped, or gets its Pods back. */
+  public static ClusterStatus ofStop(VecraftCluster resource, Finding ready, Clock clock) {
+    ClusterStatus before =
+        Objects.requireNonNullElse(
+            resource.getStatus(), new ClusterStatus(0, null, null, null, null, null, null, null));
+    long generation = resource.getMetadata().getGeneration();
+    var conditions = new Conditions(before.conditions(), generation, clock);
+    conditions.add(ready.type(), ready.holds(), ready.reason(), ready.message());
+    return new ClusterStatus(
+        generation,
+        conditions.list(),
+        before.endpoint(),
+        before.bootstrapKeySecret(),
+        null,
+        null,
+        before.version(),
+        before.database());
   }
 
   /** Changes at the end of a rollout. */
@@ -184,7 +263,7 @@ public final class ClusterReport {
       Conditions conditions) {
     List<ConditionState> waiting =
         areas.stream()
-            .filter(c -> !c.type().equals(PAUSED) && !NOTICES.contains(c.type()) && !c.holds())
+            .filter(c -> !REMARKS.contains(c.type()) && !NOTICES.contains(c.type()) && !c.holds())
             .toList();
     Optional<String> refused =
         observed
@@ -197,7 +276,7 @@ public final class ClusterReport {
       conditions.add(
           READY,
           false,
-          "Failed",
+          observed.problems().containsKey(Step.FOREIGN) ? "Conflict" : "Failed",
           Stream.concat(refused.stream(), observed.problems().values().stream())
               .collect(Collectors.joining("; ")));
     } else if (refused.isPresent()) {
@@ -294,8 +373,20 @@ public final class ClusterReport {
           areas.add(ROLLED_OUT, false, "Waiting", gate + ": " + reason);
     }
     disks(resource.getSpec(), observed.report().disks(), areas);
-    if (resource.getSpec().archive() != null) {
-      archive(observed.report().archive(), areas);
+    if (resource.getSpec().archive() != null
+        && observed.findings().stream().noneMatch(found -> found.type().equals(ARCHIVE))) {
+      Optional<DatabaseReport> database = observed.report().database();
+      archive(
+          database
+              .flatMap(one -> one.earlier(resource.getSpec(), names))
+              .or(() ->
+                  observed
+                      .report()
+                      .archive()
+                      .filter(state ->
+                          !state.isReady()
+                              || database.filter(DatabaseReport::isUnchecked).isEmpty())),
+          areas);
     }
     areas.add(
         PAUSED,

@@ -78,9 +78,30 @@ public final class Troubles {
               missing,
               pods.apply(group).stream()
                   .sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
-                  .flatMap(pod -> PodTrouble.of(pod).stream()));
+                  .flatMap(pod -> PodTrouble.of(pod).or(() -> notMounted(pod)).stream()));
         })
         .findFirst();
+  }
+
+  /** Only an Event names the Secret or ConfigMap that a Pod waits for. */
+  private Optional<PodTrouble> notMounted(Pod pod) {
+    String name = pod.getMetadata().getName();
+    if (pod.getStatus() == null
+        || !"Pending".equals(pod.getStatus().getPhase())
+        || pod.isMarkedForDeletion()) {
+      return Optional.empty();
+    }
+    return events.apply(name).stream()
+        .filter(e ->
+            "FailedMount".equals(e.getReason())
+                && e.getRegarding().getUid().equals(pod.getMetadata().getUid())
+                && String.valueOf(e.getNote()).endsWith("not found"))
+        .findFirst()
+        .map(e ->
+            new PodTrouble(
+                "VolumeMissing",
+                "Pod %s cannot start: %s. Create that, or correct its name"
+                    .formatted(name, e.getNote())));
   }
 
   /** A Deployment has a condition when Pods cannot be created, for example because of a quota. */

@@ -5,12 +5,14 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeResourceRequirements;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.VolumeSpec;
+import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.apply.Refusals;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.layout.ClusterNames;
@@ -41,8 +43,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It is recreated with the other objects and adopts its running Pods.
  * </ol>
  *
- * A size smaller than that of the StatefulSet is refused. A size that the StorageClass refused can
- * be reverted, because nothing has grown.
+ * A size smaller than that of the StatefulSet changes nothing, so that a commit can be reverted.
  *
  * <p>Idempotent: after a crash, the step starts again and skips what is done.
  */
@@ -85,21 +86,26 @@ public final class VolumesStep {
    * @param sets from a cache, by name
    * @param leaving receives the names of sets whose volumes do not have the desired size: they must
    *     not be applied in this pass, even if this step fails
+   * @param kept receives what is larger than desired
+   * @return a volume that has not reached its size yet
    */
-  public void run(Map<String, StatefulSet> sets, Set<String> leaving) {
+  public Optional<String> run(
+      Map<String, StatefulSet> sets, Set<String> leaving, List<String> kept) {
     Map<PodGroup, StatefulSet> growing = new LinkedHashMap<>();
-    var smaller = new ArrayList<String>();
+
     var refused = new ArrayList<String>();
     wanted.forEach((part, volume) -> {
       StatefulSet set = sets.get(names.of(part));
       int difference = set == null ? 0 : difference(set, volume);
-      if (set != null && difference != 0) {
+      if (set != null && difference > 0) {
         leaving.add(set.getMetadata().getName());
-        if (difference > 0) {
-          growing.put(part, set);
-        } else {
-          smaller.add(set.getMetadata().getName());
-        }
+        growing.put(part, set);
+      } else if (set != null && difference < 0) {
+        kept.add(
+            "the volumes of %s stay at %s"
+                .formatted(
+                    names.of(part),
+                    requested(set.getSpec().getVolumeClaimTemplates().getFirst()).orElseThrow()));
       }
     });
     growing.forEach((part, set) -> {
@@ -112,14 +118,60 @@ public final class VolumesStep {
         }
       }
     });
-    if (!smaller.isEmpty()) {
-      refused.add(
-          "volume.size is smaller than what %s has: volumes only grow"
-              .formatted(String.join(", ", smaller)));
+    List<PersistentVolumeClaim> claims =
+        client
+            .persistentVolumeClaims()
+            .inNamespace(names.namespace())
+            .withLabels(Labels.ofInstance(names.cluster()))
+            .list()
+            .getItems();
+    Optional<String> small = Optional.empty();
+    for (Map.Entry<PodGroup, VolumeSpec> part : wanted.entrySet()) {
+      StatefulSet set = sets.get(names.of(part.getKey()));
+      List<String> pods = names.pods(part.getKey(), set == null ? 0 : set.getSpec().getReplicas());
+      for (PersistentVolumeClaim claim : claims) {
+        if (pods.contains(claim.getMetadata().getName().replaceFirst("^data-", ""))
+            && !isPending(claim)) {
+          ClaimMetadata.update(
+              client, claim, part.getValue(), names.labels(part.getKey()).keySet());
+          small = small.or(() -> tooSmall(claim, part.getValue()));
+        }
+      }
     }
     if (!refused.isEmpty()) {
       throw new IllegalStateException(String.join("; ", refused));
     }
+    return small;
+  }
+
+  private static Optional<String> tooSmall(PersistentVolumeClaim claim, VolumeSpec volume) {
+    return Optional.ofNullable(claim.getStatus())
+        .map(status -> status.getCapacity().get(STORAGE))
+        .filter(has -> less(Optional.of(has), volume.size()))
+        .map(has ->
+            "the volume %s has %s, and is to grow to %s. If its driver does not do that, set volume.size back"
+                .formatted(claim.getMetadata().getName(), has, volume.size()));
+  }
+
+  /** The set with the template of claims that it has, which Kubernetes does not let change. */
+  public static StatefulSet keepingClaims(StatefulSet desired, Optional<StatefulSet> present) {
+    return present
+        .flatMap(set -> set.getSpec().getVolumeClaimTemplates().stream().findFirst())
+        .map(has ->
+            new StatefulSetBuilder(desired)
+                .editSpec()
+                .editFirstVolumeClaimTemplate()
+                .editMetadata()
+                .withLabels(has.getMetadata().getLabels())
+                .withAnnotations(has.getMetadata().getAnnotations())
+                .endMetadata()
+                .editSpec()
+                .withResources(has.getSpec().getResources())
+                .endSpec()
+                .endVolumeClaimTemplate()
+                .endSpec()
+                .build())
+        .orElse(desired);
   }
 
   private static String refusal(StatefulSet set, KubernetesClientException e) {

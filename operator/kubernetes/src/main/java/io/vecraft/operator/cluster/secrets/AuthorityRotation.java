@@ -114,7 +114,7 @@ public final class AuthorityRotation {
   }
 
   private boolean due(Secret authority) {
-    int made = annotation(authority, SERIAL).map(Integer::parseInt).orElse(0);
+    long made = annotation(authority, SERIAL).map(Long::parseLong).orElse(0L);
     X509Certificate own =
         Pem.certificate(ClusterSecrets.text(authority, ClusterSecrets.CERTIFICATE));
     return made != spec.authoritySerial() || Authority.isOld(own, clock.instant());

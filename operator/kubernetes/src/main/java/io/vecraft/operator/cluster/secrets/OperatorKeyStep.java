@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.engine.Gateway;
@@ -58,13 +59,14 @@ public final class OperatorKeyStep {
       if (Gateways.hasKey(Optional.ofNullable(live))) {
         return;
       }
+      ForeignObjects.requireNone(client, secrets.operatorKey(""));
       Optional<Gateway> gateway = Gateways.of(client, cluster, owner);
       if (gateway.isPresent()) {
-        gateway.get().createKey("operator of " + owner, this::keep);
+        gateway.get().createOperatorKey(this::keep);
         LOG.info("{}/{}: the operator has a key of its own", names.namespace(), names.cluster());
         done.accept("SecretMade", "created Secret " + names.operatorKey());
       }
-    } catch (GatewayException | KubernetesClientException e) {
+    } catch (GatewayException | KubernetesClientException | ForeignObjects e) {
       LOG.warn(
           "{}/{}: the operator's key cannot be created yet: {}",
           names.namespace(),

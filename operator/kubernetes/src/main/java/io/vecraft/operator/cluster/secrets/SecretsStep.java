@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.operator.apply.Applier;
+import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.pki.PkiException;
@@ -170,6 +171,7 @@ public final class SecretsStep {
   }
 
   private Secret apply(Secret secret) {
+    ForeignObjects.requireNone(client, secret);
     return client.resource(secret).fieldManager(Labels.OPERATOR).forceConflicts().serverSideApply();
   }
 

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.PodGroup;
@@ -69,14 +70,7 @@ final class PoolRemoval {
       return "%s is empty and is removed when the gateways respond: %s"
           .formatted(names.of(pool), e.getMessage());
     }
-    client.services().inNamespace(names.namespace()).withName(names.of(pool)).delete();
-    client
-        .network()
-        .v1()
-        .networkPolicies()
-        .inNamespace(names.namespace())
-        .withName(names.of(pool))
-        .delete();
+    ForeignObjects.deleteOwn(client, set);
     if (set.getMetadata().getDeletionTimestamp() == null) {
       client.resource(set).delete();
     }

@@ -6,7 +6,10 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.layout.Pool;
+import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Gateways;
@@ -153,13 +156,29 @@ final class StorageStep {
 
     @Override
     public boolean leave(String node) throws GatewayException {
-      boolean known = gateway().leave(node);
+      boolean known = gateway().leave(node, mayLoseReplicas());
       report.accept(
           node
               + (known
                   ? " is drained and will be removed"
                   : " is not registered and will be removed"));
       return known;
+    }
+
+    /**
+     * The default number of replicas is limited by that of the nodes; one that a collection names
+     * is not.
+     */
+    private boolean mayLoseReplicas() throws GatewayException {
+      String pool = part instanceof Pool own ? own.name() : CaughtUp.SHARED;
+      return part.component() == Component.STORAGE
+          && wanted > 0
+          && wanted < cluster.getSpec().control().shardReplicas()
+          && gateway()
+              .list()
+              .valueStream()
+              .filter(one -> one.path("pool").asText(CaughtUp.SHARED).equals(pool))
+              .allMatch(one -> one.path("replicas").asInt() <= wanted);
     }
 
     @Override

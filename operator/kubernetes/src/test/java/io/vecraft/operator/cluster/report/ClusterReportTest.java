@@ -140,9 +140,10 @@ class ClusterReportTest {
             storages,
             control,
             replaced,
-            new NodeReport(disks, archive, StorageGrowth.UNKNOWN),
+            new NodeReport(disks, archive, StorageGrowth.UNKNOWN, Optional.empty()),
             trouble,
-            problems),
+            problems,
+            List.of()),
         Clock.fixed(now, ZoneOffset.UTC));
   }
 

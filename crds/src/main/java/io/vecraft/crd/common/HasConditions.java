@@ -1,0 +1,8 @@
+package io.vecraft.crd.common;
+
+import java.util.List;
+
+/** The status of any resource. */
+public interface HasConditions {
+  List<ConditionState> conditions();
+}

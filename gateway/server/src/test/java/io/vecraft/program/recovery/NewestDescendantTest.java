@@ -1,0 +1,123 @@
+package io.vecraft.program.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vecraft.journal.archive.Archive;
+import io.vecraft.journal.archive.Descent;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.standalone.Standalone;
+import io.vecraft.program.standalone.StandaloneConfig;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NewestDescendantTest {
+  @TempDir Path directory;
+
+  private ArchiveSettings archive() {
+    return new ArchiveSettings(
+        directory.resolve("archive").toString(), Duration.ofSeconds(1), Optional.empty());
+  }
+
+  /** Each database is ID:SOURCE:BEGAN:ENDED. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a::1:2 b:a:3:4 c:b:5:6 |   | c |
+          b:a:3:4 c:b:5:6        |   | c |
+          b:a:3:4 c:b:5:6        | a | c |
+          a::1:2 b:a:3:0         |   | a |
+          a::1:9 b:a:3:4         |   | a |
+          a::1:5 b:a:3:9         |   |   | has outlived it
+          a::1:5 b:a:3:9         | b | b |
+          a::1:2 b::3:4          |   |   | unrelated databases
+          a::1:2 b::3:9 c:a:5:6  | a | c |
+          a::1:2                 | d |   | has no database
+          """)
+  void theChoiceFollowsSuccessorsAndNeverGuesses(
+      String databases, String named, String chosen, String refusal) {
+    Archive place = archive().create();
+    List<Descent> all =
+        Stream.of(databases.split(" "))
+            .map(text -> text.split(":"))
+            .map(is ->
+                new Descent(
+                    place.cluster(is[0].repeat(32), 1),
+                    Optional.of(is[1].repeat(32)).filter(id -> !id.isEmpty()),
+                    "machine",
+                    Long.parseLong(is[2]),
+                    Long.parseLong(is[3])))
+            .toList();
+    Optional<String> first = Optional.ofNullable(named).map(id -> id.repeat(32));
+    if (refusal == null) {
+      assertThat(NewestDescendant.choose(all, first).map(Descent::id)).contains(chosen.repeat(32));
+    } else {
+      assertThatThrownBy(() -> NewestDescendant.choose(all, first))
+          .hasMessageContainingAll(refusal, "restore.cluster");
+    }
+  }
+
+  private Optional<Past> find() {
+    return NewestDescendant.find(
+        new Past(archive(), "latest", Optional.empty()), Optional.of(archive()));
+  }
+
+  @Test
+  void onlyAPlaceWithNothingInItIsEmpty() throws IOException {
+    assertThatThrownBy(this::find)
+        .as("a disk may not be mounted")
+        .hasMessageContaining("is missing");
+    Files.createDirectory(directory.resolve("archive"));
+    assertThat(find()).isEmpty();
+    archive().create();
+    assertThat(find()).isEmpty();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.writeString(file, "damaged");
+      }
+    }
+    assertThatThrownBy(this::find).hasMessageContaining(directory.toString());
+  }
+
+  @Test
+  void aPredecessorThatStillWritesStopsTheStart() throws Exception {
+    try (Standalone server =
+            Standalone.start(
+                StandaloneConfig.builder(directory.resolve("data"))
+                    .port(0)
+                    .archive(Optional.of(archive()))
+                    .build());
+        HttpClient http = HttpClient.newHttpClient()) {
+      Descent seen =
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .ignoreExceptions()
+              .until(() -> Descent.of(archive().databases().getFirst()), one -> one.lastMs() > 0);
+      http.send(
+          HttpRequest.newBuilder(
+                  URI.create("http://127.0.0.1:" + server.port() + "/v1/collections/a"))
+              .header("Content-Type", "application/json")
+              .PUT(HttpRequest.BodyPublishers.ofString("{\"dimension\":2}"))
+              .build(),
+          HttpResponse.BodyHandlers.discarding());
+      assertThatThrownBy(() -> NewestDescendant.awaitEnd(seen, Duration.ofMinutes(2)))
+          .hasMessageContainingAll("still writes", "restore.ifArchived");
+    }
+  }
+}

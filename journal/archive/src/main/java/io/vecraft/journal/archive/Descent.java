@@ -1,0 +1,116 @@
+package io.vecraft.journal.archive;
+
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.format.Claim;
+import io.vecraft.journal.archive.format.Mark;
+import io.vecraft.journal.archive.store.StoreException;
+import io.vecraft.journal.clock.Stamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A database in an archive, with the one that it was restored from.
+ *
+ * <p>A <i>successor</i> began after its source had written for the last time. Any other restored
+ * database is a <i>copy</i>, as that of a drill, and does not stand for its source.
+ *
+ * @param machine that began its archive; empty if a release without claims did
+ * @param lastMs the time of its newest mark; 0 if it has not archived a moment yet
+ */
+public record Descent(
+    ClusterArchive archive, Optional<String> source, String machine, long beganMs, long lastMs) {
+  /** A running database writes a mark at its first upload after this time, also if it is idle. */
+  public static final Duration MARK_PAUSE_MAX = Duration.ofMillis(MarkWriter.IDLE_MARK_MILLIS);
+
+  public static Descent of(ClusterArchive archive) {
+    Claims claims = Claims.list(archive);
+    Optional<Claim> first = claims.names().stream().findFirst().flatMap(claims::find);
+    return new Descent(
+        archive,
+        first
+            .map(Claim::origin)
+            .filter(origin -> origin.startsWith(Claim.RESTORED_FROM))
+            .map(origin -> origin.substring(Claim.RESTORED_FROM.length())),
+        first.map(claim -> claim.writer().machine()).orElse(""),
+        first.map(Claim::millis).orElse(0L),
+        archive.marks("", 1).stream()
+            .mapToLong(name -> Stamp.millis(Mark.stampOf(name)))
+            .max()
+            .orElse(0));
+  }
+
+  public String id() {
+    return archive.clusterId();
+  }
+
+  public boolean isRestoredFrom(Descent other) {
+    return source.equals(Optional.of(other.id()));
+  }
+
+  public boolean succeeds(Descent other) {
+    return isRestoredFrom(other) && other.lastMs <= beganMs;
+  }
+
+  /**
+   * The database that this one succeeds, then the one before that, as far as this place has them.
+   */
+  public List<Descent> predecessors() {
+    var all = new ArrayList<Descent>();
+    Descent later = this;
+    for (Optional<Descent> next = readSource();
+        next.isPresent() && later.succeeds(next.get());
+        next = later.readSource()) {
+      later = next.get();
+      all.add(later);
+    }
+    return all;
+  }
+
+  /** The databases in this place that ended before this one began, and are of another descent. */
+  public List<Descent> earlierStrangers() {
+    List<Descent> all =
+        place().clusters().stream()
+            .flatMap(other -> {
+              try {
+                return Stream.of(of(other));
+              } catch (VecraftException _) {
+                // A neighbour's damaged claim is no problem of this database.
+                return Stream.of();
+              } catch (StoreException e) {
+                // Nor is a neighbour's retired key. If it is the store that fails, this throws too.
+                of(archive);
+                return Stream.of();
+              }
+            })
+            .toList();
+    String root = root(all);
+    return all.stream()
+        .filter(
+            other -> other.lastMs != 0 && other.lastMs <= beganMs && !other.root(all).equals(root))
+        .filter(other -> all.stream().noneMatch(next -> next.lastMs != 0 && next.succeeds(other)))
+        .toList();
+  }
+
+  /** The id of its first ancestor, which need not be among the databases. */
+  public String root(List<Descent> all) {
+    return all.stream()
+        .filter(this::isRestoredFrom)
+        .findFirst()
+        .map(parent -> parent.root(all))
+        .orElse(source.orElse(id()));
+  }
+
+  private Optional<Descent> readSource() {
+    return source
+        .filter(place()::has)
+        .flatMap(id -> place().incarnations(id).reversed().stream().findFirst())
+        .map(Descent::of);
+  }
+
+  private Archive place() {
+    return Archive.at(archive.store(), archive.program());
+  }
+}
