@@ -244,12 +244,7 @@ final class FilterWriter {
       var item = patch.change().of("any", Condition.NONE);
       Operation sample = operations.of(context, collection).alone(item, "vectors[0]");
       requireNoValues(item, "filters");
-      if (embeds(patch) && item.text().filter(String::isBlank).isPresent()) {
-        throw new VecraftException(
-            ErrorCode.INVALID_ARGUMENT,
-            "the collection makes vectors of texts, so the text cannot be empty",
-            "metadata.text");
-      }
+
       List<Operation> samples =
           shardsAt(Stamp.INFINITY).stream()
               .map(shard -> sample.toBuilder().setShard(shard.getShard()).build())

@@ -1,6 +1,7 @@
 package io.vecraft.edge.call;
 
 import com.google.common.base.Suppliers;
+import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.CallWarnings.Subject;
@@ -11,6 +12,7 @@ import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,7 +30,7 @@ final class PassageEmbedder {
   /** What an operation takes in the journal besides its id, metadata and vectors, at most. */
   private static final int OPERATION_BYTES = 128;
 
-  private record Text(PassageDraft draft, Subject subject) {}
+  private record Text(PassageDraft draft, boolean isKept, Subject subject) {}
 
   private final TextEmbedder texts;
   private final Checks checks;
@@ -37,6 +39,7 @@ final class PassageEmbedder {
   private final Embedding embedding;
   private final Supplier<PassageSplitter> splitter;
   private final SortedMap<Integer, Text> added = new TreeMap<>();
+  private final SortedMap<Integer, NamedVector> values = new TreeMap<>();
   private long bytes;
 
   PassageEmbedder(
@@ -53,7 +56,27 @@ final class PassageEmbedder {
   /** The value that a record has in this embedding; it may be empty. */
   NamedVector valueOf(RecordView record) {
     return NamedVectors.find(record.embeddings(), embedding.name())
-        .orElse(NamedVector.getDefaultInstance());
+        .orElseGet(() -> embedding.own(WireBytes.of(record.vector())));
+  }
+
+  Embedding embedding() {
+    return embedding;
+  }
+
+  /** Whether a text has more than one passage. */
+  boolean splits(String text) {
+    return embedding.column().getPassages()
+        && splitter.get().split(text, call.deadline()).size() > 1;
+  }
+
+  /** Gives the record at a position a value that needs no model. */
+  void put(int position, NamedVector value) {
+    values.put(position, value);
+    bytes += value.getSerializedSize();
+  }
+
+  void remove(int position) {
+    put(position, embedding.own(ByteString.EMPTY));
   }
 
   /** Counts the other parts of a record towards the size of the write. */
@@ -68,14 +91,19 @@ final class PassageEmbedder {
   /**
    * Adds the text of the record at a position.
    *
+   * @param isKept whether the record stores the text; otherwise its passages get no places
    * @param stored its present value, whose vectors are used again
    */
-  void add(int position, String text, NamedVector stored, Subject subject) {
+  void add(int position, String text, boolean isKept, NamedVector stored, Subject subject) {
     var draft =
         new PassageDraft(
             embedding, splitter.get(), checks.text(text, subject.field()), stored, call.deadline());
-    added.put(position, new Text(draft, subject));
+    added.put(position, new Text(draft, isKept, subject));
     bytes += draft.bytes();
+    checkSize(subject);
+  }
+
+  private void checkSize(Subject subject) {
     long limit = checks.limits().get(Limit.PASSAGE_BYTES);
     if (embedding.column().getPassages() && bytes > limit) {
       throw new VecraftException(
@@ -90,6 +118,7 @@ final class PassageEmbedder {
   Map<Integer, NamedVector> embed() {
     var subjects = new LinkedHashMap<String, List<Subject>>();
     for (Text text : added.values()) {
+      checkSize(text.subject);
       text.draft
           .missing()
           .forEach(
@@ -103,8 +132,13 @@ final class PassageEmbedder {
     for (int i = 0; i < vectors.length; i++) {
       made.put(parts.get(i), vectors[i]);
     }
-    var values = new TreeMap<Integer, NamedVector>();
-    added.forEach((position, text) -> values.put(position, text.draft.value(made)));
+    added.forEach((position, text) -> {
+      NamedVector.Builder value = text.draft.value(made).toBuilder();
+      if (!text.isKept) {
+        value.getPassagesBuilderList().forEach(passage -> passage.clearStart().clearEnd());
+      }
+      values.put(position, value.build());
+    });
     return values;
   }
 }

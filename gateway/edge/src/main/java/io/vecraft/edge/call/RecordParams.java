@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A record as a client writes it. {@link Upserts} says what its parts mean in a collection.
+ * A record as a client writes it. {@link RequestedRecords} says what its parts mean in a
+ * collection.
  *
  * @param path of the record in the request, for messages
  * @param id empty when one is to be made

@@ -1,6 +1,7 @@
 package io.vecraft.edge.call;
 
 import com.google.common.collect.Lists;
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ConsistencyLevel;
@@ -24,8 +25,8 @@ import java.util.function.Consumer;
  * came from, so the text is embedded and the two are compared. Safe for concurrent use.
  */
 final class StoredTexts {
-  /** The code of the warning that a record's vector is not that of its text. */
-  static final String VECTOR_MISMATCH = "vector_mismatch";
+  /** The part of a call's time that one comparison may take; the write needs the rest. */
+  private static final int TIME_PART = 3;
 
   /** A vector is that of a text from here on; a provider need not repeat itself exactly. */
   private static final double SAME = 0.99;
@@ -49,7 +50,7 @@ final class StoredTexts {
   }
 
   /** Those of the records that exist, by id. Blocks. */
-  Map<String, RecordView> read(Call call, String collection, List<String> ids) {
+  private Map<String, RecordView> read(Call call, String collection, List<String> ids) {
     var read = new ReadParams();
     read.level(ConsistencyLevel.STRONG);
     var found = new HashMap<String, RecordView>();
@@ -123,5 +124,10 @@ final class StoredTexts {
       bb += (double) b[i] * b[i];
     }
     return dot > 0 && dot >= SAME * Math.sqrt(aa * bb);
+  }
+
+  static Call briefly(Call call) {
+    return call.until(
+        new Deadline(System.nanoTime() + call.deadline().remainingNanos() / TIME_PART));
   }
 }

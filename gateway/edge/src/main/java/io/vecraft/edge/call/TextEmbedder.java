@@ -56,13 +56,9 @@ public final class TextEmbedder {
     this.waiting = waiting;
   }
 
-  /** Whether the collection makes vectors of texts; the call relies on that from here on. */
-  boolean embeds(Call call, String collection) {
-    return !settings(call, collection).isEmpty();
-  }
-
   /**
-   * The same without relying on it; false for a missing collection, for which it asks the journal.
+   * Whether the collection makes vectors of texts; false for a missing collection, for which it
+   * asks the journal.
    */
   boolean isKnownToEmbed(String collection) {
     return catalog
@@ -73,15 +69,26 @@ public final class TextEmbedder {
         .isPresent();
   }
 
-  /** Runs a request, and again if the embeddings of its collection have changed meanwhile. */
+  /**
+   * Runs a request, and again if the embeddings of its collection have changed meanwhile. Once an
+   * attempt may have written, no later error says that nothing is applied.
+   */
   <T> T preparing(Call call, Supplier<T> request) {
+    boolean mayHaveWritten = false;
     while (true) {
       try {
         return request.get();
       } catch (VecraftException e) {
+        boolean isUnknown = e.code() == ErrorCode.OUTCOME_UNKNOWN;
         if (!isOutdated(call, e.reason())) {
-          throw e;
+          throw mayHaveWritten && !isUnknown
+              ? new VecraftException(
+                  ErrorCode.OUTCOME_UNKNOWN,
+                  "a part of the request was applied before the embeddings of its collection changed, and the rest has failed: "
+                      + e.reason())
+              : e;
         }
+        mayHaveWritten |= isUnknown;
       }
     }
   }

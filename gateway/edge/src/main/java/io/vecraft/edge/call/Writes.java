@@ -41,15 +41,12 @@ public final class Writes {
 
   private final WritePath writes;
   private final TextEmbedder embedder;
-  private final Upserts upserts;
-  private final TextPatches patches;
+  private final TextPlanner planner;
 
   public Writes(WritePath writes, TextEmbedder texts, QueryProcessor query, Checks checks) {
     this.writes = writes;
     this.embedder = texts;
-    var stored = new StoredTexts(query, texts);
-    this.upserts = new Upserts(texts, query, stored, checks);
-    this.patches = new TextPatches(stored, texts, checks);
+    this.planner = new TextPlanner(texts, query, checks);
   }
 
   /** One operation of a transaction before its texts are vectors. */
@@ -132,7 +129,8 @@ public final class Writes {
     return switch (change) {
       case Change.Upsert(var records, var onlyIf) -> {
         IntFunction<String> path = i -> "operations[%d].upsert[%d]".formatted(position, i);
-        yield new Batch.Operation(Kind.UPSERT, upserts.of(call, collection, records, path), onlyIf);
+        yield new Batch.Operation(
+            Kind.UPSERT, planner.upserts(call, collection, records, path), onlyIf);
       }
       case Change.Patch(var items, var onlyIf) -> new Batch.Operation(Kind.PATCH, items, onlyIf);
       case Change.Delete(var items) -> new Batch.Operation(Kind.DELETE, items, Optional.empty());
@@ -151,7 +149,7 @@ public final class Writes {
   }
 
   private FilterPatch.Texts texts(Call call) {
-    return (name, items) -> patches.prepare(call, name, items, i -> "metadata");
+    return (name, items) -> planner.patches(call, name, items, i -> "metadata");
   }
 
   /** Writes one record; its fields are not inside of an array. */
@@ -166,10 +164,21 @@ public final class Writes {
     return single(embedder.succeeded(call, answer));
   }
 
-  public WriteAnswer batch(Call call, String collection, List<RecordParams> batch, Ack ack) {
+  /**
+   * @param list the name of the records in the request, for messages
+   */
+  public WriteAnswer batch(
+      Call call, String collection, List<RecordParams> batch, String list, Ack ack) {
     call.permit().check(collection);
-    return embedder.succeeded(
-        call, upsert(call, collection, batch, i -> "vectors[" + i + "]", ack));
+    try {
+      return embedder.succeeded(
+          call, upsert(call, collection, batch, i -> list + "[" + i + "]", ack));
+    } catch (VecraftException e) {
+      throw e.field()
+          .filter(field -> field.startsWith("vectors[") && !field.startsWith(list))
+          .map(field -> e.about(field.replaceFirst("vectors", list)))
+          .orElse(e);
+    }
   }
 
   /**
@@ -179,7 +188,7 @@ public final class Writes {
       Call call, String collection, List<RecordParams> records, IntFunction<String> path, Ack ack) {
     Supplier<WriteAnswer> write =
         () -> {
-          List<WriteItem.Upsert> items = upserts.of(call, collection, records, path);
+          List<WriteItem.Upsert> items = planner.upserts(call, collection, records, path);
           return writes.upsert(call.writeContext(), collection, items, ack);
         };
     WriteAnswer answer = embedder.preparing(call, write);
@@ -191,7 +200,10 @@ public final class Writes {
       try {
         answer = embedder.preparing(call, write);
       } catch (VecraftException e) {
-        break; // The error would hide the records that are written.
+        if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
+          throw e;
+        }
+        break; // A refusal would hide the records that are written.
       }
     }
     return answer;
@@ -206,10 +218,10 @@ public final class Writes {
     try {
       for (int attempt = 0; ; attempt++) {
         WriteItem prepared =
-            patches.prepare(call, collection, List.of(item), i -> "metadata").getFirst();
+            planner.patches(call, collection, List.of(item), i -> "metadata").getFirst();
         WriteAnswer answer = writes.patch(context(call, attempt), collection, prepared, ack);
         boolean conflict = answer.results().getFirst().outcome() == ItemResult.Outcome.CONFLICT;
-        if (!conflict || !TextPatches.isRetried(prepared)) {
+        if (!conflict || !TextPlanner.isRetried(prepared)) {
           return single(embedder.succeeded(call, answer));
         }
       }
@@ -308,7 +320,7 @@ public final class Writes {
     return e.code() == ErrorCode.CONFLICT
         && failed.matches()
         && !e.reason().endsWith(TransactionOperation.NO_RECORD)
-        && TextPatches.isRetried(operations.get(Integer.parseInt(failed.group(1))).item());
+        && TextPlanner.isRetried(operations.get(Integer.parseInt(failed.group(1))).item());
   }
 
   private List<TransactionOperation> operations(
@@ -340,7 +352,7 @@ public final class Writes {
     var prepared = new LinkedHashMap<Integer, WriteItem>();
     positions.forEach((collection, at) -> {
       List<WriteItem> items =
-          patches.prepare(
+          planner.patches(
               call,
               collection,
               asked.getOrDefault(collection, List.of()),
@@ -365,7 +377,7 @@ public final class Writes {
       List<RecordParams> records =
           at.stream().map(i -> ((Step.Upsert) steps.get(i)).record()).toList();
       List<WriteItem.Upsert> items =
-          upserts.of(call, collection, records, i -> "operations[" + at.get(i) + "].upsert");
+          planner.upserts(call, collection, records, i -> "operations[" + at.get(i) + "].upsert");
       for (int i = 0; i < items.size(); i++) {
         prepared.put(at.get(i), items.get(i));
       }

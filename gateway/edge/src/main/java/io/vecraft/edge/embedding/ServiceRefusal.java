@@ -2,17 +2,11 @@ package io.vecraft.edge.embedding;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.net.http.HttpResponse;
+import io.vecraft.edge.model.RetryAfter;
 import java.io.IOException;
-import java.net.http.HttpHeaders;
-import java.time.Duration;
+import java.net.http.HttpResponse;
 import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -25,7 +19,6 @@ import java.util.regex.Pattern;
 record ServiceRefusal(int status, String message, long pauseMs) {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
   private static final int MESSAGE_CHARS_MAX = 300;
-  private static final long WAIT_MS_MAX = 86_400_000;
 
   /** Their bodies may repeat a part of the key. */
   private static final Set<Integer> ABOUT_KEYS = Set.of(401, 403);
@@ -57,7 +50,7 @@ record ServiceRefusal(int status, String message, long pauseMs) {
     return new ServiceRefusal(
         answer.statusCode(),
         message(answer.statusCode(), answer.body()),
-        retryAfterMs(answer.headers(), Instant.now()).orElse(0));
+        RetryAfter.millis(answer.headers(), Instant.now()).orElse(0));
   }
 
   /** Whether it says that a shorter input would be taken. */
@@ -109,36 +102,5 @@ record ServiceRefusal(int status, String message, long pauseMs) {
       }
     }
     return "";
-  }
-
-  /**
-   * How long the service wants to be left alone: {@code retry-after-ms}, or {@code Retry-After} in
-   * seconds, with a fraction too, or as a date.
-   */
-  static OptionalLong retryAfterMs(HttpHeaders headers, Instant now) {
-    Optional<Double> millis = headers.firstValue("retry-after-ms").flatMap(ServiceRefusal::number);
-    Optional<String> after = headers.firstValue("Retry-After");
-    return millis
-        .or(() -> after.flatMap(ServiceRefusal::number).map(seconds -> seconds * 1_000))
-        .or(() -> after.flatMap(text -> until(text, now)))
-        .filter(ms -> ms >= 0 && ms <= WAIT_MS_MAX)
-        .map(ms -> OptionalLong.of((long) Math.ceil(ms)))
-        .orElse(OptionalLong.empty());
-  }
-
-  private static Optional<Double> number(String text) {
-    return text.strip().matches("[0-9]{1,9}([.][0-9]{1,9})?")
-        ? Optional.of(Double.parseDouble(text.strip()))
-        : Optional.empty();
-  }
-
-  private static Optional<Double> until(String date, Instant now) {
-    try {
-      Instant then =
-          ZonedDateTime.parse(date.strip(), DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
-      return Optional.of((double) Math.max(0, Duration.between(now, then).toMillis()));
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
   }
 }

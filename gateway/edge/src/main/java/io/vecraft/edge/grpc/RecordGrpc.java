@@ -80,7 +80,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
           String collection = convert.collection(request.getCollection(), "collection");
           List<RecordParams> batch = records(request.getRecordsList());
           Ack ack = Convert.ack(request.getAck());
-          return written(call, writes.batch(call.call(), collection, batch, ack));
+          return written(call, writes.batch(call.call(), collection, batch, "records", ack));
         });
   }
 

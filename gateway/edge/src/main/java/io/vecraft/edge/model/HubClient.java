@@ -18,6 +18,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -34,6 +35,7 @@ final class HubClient implements AutoCloseable {
   private static final int REDIRECTS_MAX = 10;
   private static final int ATTEMPTS_WITHOUT_PROGRESS = 3;
   private static final long PAUSE_MS = 300;
+  private static final long ASKED_PAUSE_MS_MAX = 60_000;
   private static final long POLL_MS = 200;
 
   private final HubSettings settings;
@@ -86,7 +88,7 @@ final class HubClient implements AutoCloseable {
         throw ModelException.missing(refusal(url, status).reason());
       }
       if (isTemporary(status) && ++failures < ATTEMPTS_WITHOUT_PROGRESS) {
-        Thread.sleep(PAUSE_MS * failures);
+        Thread.sleep(Math.max(PAUSE_MS * failures, askedPauseMs(answer)));
         continue;
       }
       if (commit.isEmpty()) {
@@ -158,6 +160,7 @@ final class HubClient implements AutoCloseable {
       Optional<URI> next = redirect(answer);
       if (next.isEmpty()) {
         if (answer.statusCode() != 200 && answer.statusCode() != 206) {
+          Thread.sleep(askedPauseMs(answer));
           throw refusal(url, answer.statusCode());
         }
         return;
@@ -228,6 +231,12 @@ final class HubClient implements AutoCloseable {
     return answer.statusCode() / 100 == 3
         ? answer.headers().firstValue("Location").map(answer.uri()::resolve)
         : Optional.empty();
+  }
+
+  /** A longer pause would look like a hang, so the download fails instead. */
+  private static long askedPauseMs(HttpResponse<?> answer) {
+    long asked = RetryAfter.millis(answer.headers(), Instant.now()).orElse(0);
+    return isTemporary(answer.statusCode()) && asked <= ASKED_PAUSE_MS_MAX ? asked : 0;
   }
 
   private static boolean isTemporary(int status) {

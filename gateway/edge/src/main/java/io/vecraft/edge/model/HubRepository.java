@@ -299,7 +299,10 @@ final class HubRepository implements Repository {
     return URI.create(
         "%s/%s/resolve/%s/%s"
             .formatted(
-                settings.endpoint(), source.name(), commit.orElse(source.revision()), escaped));
+                settings.endpoint(),
+                source.name(),
+                commit.orElse(source.revision().replace("/", "%2F")),
+                escaped));
   }
 
   private HubClient.Answer describe(String path, Duration timeout) {

@@ -22,7 +22,8 @@ public record ModelSource(String name, Optional<Path> folder, String revision) {
 
   private static final String WORD = "[A-Za-z0-9][A-Za-z0-9._-]{0,95}";
   private static final String NAME = WORD + "/" + WORD;
-  private static final Pattern FORMS = Pattern.compile("(" + NAME + ")(?:@(" + WORD + ")|=(.+))?");
+  private static final Pattern FORMS =
+      Pattern.compile("(" + NAME + ")(?:@(" + WORD + "(?:/" + WORD + "){0,3})|=(.+))?");
 
   /**
    * Reads one of the forms. A folder that exists takes precedence over a name of Hugging Face.

@@ -102,7 +102,8 @@ final class RecordRoutes {
   private Answer upsert(Exchange x, byte[] body) {
     String collection = collection(x);
     RecordBody.Batch params = bodies.record().batch(body);
-    WriteAnswer answer = writes.batch(x.call(), collection, params.records(), params.ack());
+    WriteAnswer answer =
+        writes.batch(x.call(), collection, params.records(), "vectors", params.ack());
     return results(x, WriteResponses.UPSERTED, answer);
   }
 

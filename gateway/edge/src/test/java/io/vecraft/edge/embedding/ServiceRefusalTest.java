@@ -2,6 +2,7 @@ package io.vecraft.edge.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.edge.model.RetryAfter;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -25,13 +26,13 @@ class ServiceRefusalTest {
         "retry-after-ms | 1500 | 1500"
       })
   void readsEveryFormOfAPause(String header, String value, long millis) {
-    assertThat(ServiceRefusal.retryAfterMs(headers(header, value), NOW)).hasValue(millis);
+    assertThat(RetryAfter.millis(headers(header, value), NOW)).hasValue(millis);
   }
 
   @Test
   void ignoresAPauseThatMakesNoSense() {
     for (String value : List.of("", "soon", "-1", "1e9", "999999999")) {
-      assertThat(ServiceRefusal.retryAfterMs(headers("Retry-After", value), NOW)).isEmpty();
+      assertThat(RetryAfter.millis(headers("Retry-After", value), NOW)).isEmpty();
     }
   }
 

@@ -440,4 +440,25 @@ class ModelChangeTest {
         .isEqualTo(exit);
     return printed.toString();
   }
+
+  @Test
+  void aBatchThatIsPartlyAppliedIsNotReportedAsRefused() {
+    server.create("partly", server.byService());
+    server.write("partly", "a", "apple");
+    var changed = new AtomicBoolean();
+    server.service.answers =
+        _ -> {
+          if (!changed.getAndSet(true)) {
+            begin("partly", FLAT);
+          }
+          return true;
+        };
+    JsonNode answer =
+        server.send(
+            "POST",
+            "partly/vectors/batch",
+            "{'operations':[{'upsert':[{'id':'own','vector':[1,2]}]},{'patch':[{'id':'a','metadata':{'text':'pear'}}]}]}");
+    assertThat(server.read("partly", "own").get("vector")).hasSize(2);
+    assertThat(answer.at("/error/code").asText()).isEqualTo("outcome_unknown");
+  }
 }

@@ -2,6 +2,7 @@ package io.vecraft.program.api;
 
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Struct;
@@ -12,21 +13,29 @@ import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.proto.api.PatchRequest;
 import io.vecraft.proto.api.RecordServiceGrpc;
+import io.vecraft.proto.api.UpsertRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records written by their text: the text is kept, and the vector stays that of the text. */
+@ParameterizedClass
+@ValueSource(strings = {"plain", "passages", "standby", "switched", "replaced"})
 class TextRecordsTest {
   private static final String C = "/v1/collections/notes";
   private static final String OLD = "the cat sleeps on the warm windowsill";
@@ -36,16 +45,42 @@ class TextRecordsTest {
   private static Standalone server;
   private static RawHttp http;
 
+  @Parameter String kind;
+
   @BeforeAll
   static void start() {
     server = Standalone.start(StandaloneConfig.builder(directory).port(0).build());
     http = new RawHttp(server.port());
+  }
+
+  @BeforeParameterizedClassInvocation
+  static void create(String kind) {
+    boolean switches = kind.equals("switched") || kind.equals("replaced");
+    String hashing = "{\"provider\":\"hashing\",\"dimension\":%d%s}";
     String definition =
         """
-        {"embedding": {"provider": "hashing", "dimension": 64},
-         "vectors": {"a": {"dimension": 1}, "b": {"dimension": 1}, "c": {"kind": "sparse"}}}\
+        {"embedding": %s, "vectors": {"a": {"dimension": 1}, "b": {"dimension": 1}, "c": {"kind": "sparse"}}}
         """;
-    assertThat(http.send("PUT", C, definition).status()).isEqualTo(201);
+    http.send("DELETE", C, "");
+    ok(
+        http.send(
+            "PUT",
+            C,
+            definition.formatted(
+                hashing.formatted(
+                    switches ? 32 : 64, kind.equals("passages") ? ",\"passages\":{}" : ""))));
+    String other = hashing.formatted(switches ? 64 : 32, "");
+    if (switches || kind.equals("standby")) {
+      ok(http.send("PATCH", C, "{\"standby_embedding\":" + other + "}"));
+    }
+    if (switches) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> ok(http.send("PATCH", C, "{\"embedding\":" + other + "}")));
+    }
+    if (kind.equals("replaced")) {
+      ok(http.send("PATCH", C, "{\"standby_embedding\":null}"));
+    }
   }
 
   @AfterAll
@@ -165,8 +200,14 @@ class TextRecordsTest {
     String record = "\"id\":\"large\",\"text\":\"%s\",\"metadata\":{\"a\":\"%s\"}";
     write(record.formatted(large, large));
     assertThat(read("large").path("metadata").has("text")).isTrue();
-    write(record.formatted(large, "x".repeat(1_000_000)));
-    assertThat(read("large").path("metadata").has("text")).isFalse();
+    String tooLarge = record.formatted(large, "x".repeat(1_000_000));
+    if (kind.equals("plain") || kind.equals("standby")) {
+      write(tooLarge);
+      assertThat(read("large").path("metadata").has("text")).isFalse();
+    } else {
+      assertThat(http.send("POST", C + "/vectors", "{\"vectors\":[{" + tooLarge + "}]}").text())
+          .contains("limit_exceeded");
+    }
   }
 
   @Test
@@ -177,6 +218,9 @@ class TextRecordsTest {
     patch("path", "image", NEW);
     assertThat(read("image").path("vector")).isEqualTo(before);
     assertThat(read("image").path("metadata").path("text").asText()).isEqualTo(NEW);
+    patch("path", "image", "");
+    patch("path", "image", OLD);
+    assertThat(read("image").path("vector")).isEqualTo(before);
   }
 
   @Test
@@ -188,7 +232,7 @@ class TextRecordsTest {
                 CompletableFuture.runAsync(() -> {
                   String body =
                       "{\"metadata\":{\"text\":\"text number %d\",\"f%d\":%d}}".formatted(i, i, i);
-                  String id = "X-Request-Id: busy-" + i;
+                  String id = "X-Request-Id: busy-" + kind + i;
                   JsonNode first = ok(http.send("PATCH", C + "/vectors/busy", body, id));
                   JsonNode again = ok(http.send("PATCH", C + "/vectors/busy", body, id));
                   assertThat(again.path("version")).isEqualTo(first.path("version"));
@@ -209,10 +253,6 @@ class TextRecordsTest {
     assertThat(http.send("PATCH", C + "/vectors/v", body + " ").status()).isEqualTo(409);
     assertThat(http.send("PATCH", C + "/vectors/none", "{\"metadata\":{\"text\":\"a\"}}").status())
         .isEqualTo(404);
-    RawHttp.Response blank =
-        http.send("PATCH", C + "/vectors/v", "{\"metadata\":{\"text\":\" \"}}");
-    assertThat(blank.status()).isEqualTo(400);
-    assertThat(blank.text()).contains("use upsert");
   }
 
   private static String record(String id, JsonNode vector, String text) {
@@ -281,21 +321,40 @@ class TextRecordsTest {
   @ValueSource(
       strings = {
         "\"metadata\":{\"text\":null}",
+        "\"metadata\":{\"text\":\" \"}",
         "\"metadata\":{\"text\":[\"a\"]}",
         "\"metadata\":{\"a\":1},\"replace\":true",
         "\"metadata\":{\"a\":1},\"at\":\"text\"",
         "\"remove\":[\"text\"]"
       })
-  void aVectorThatOutlivesItsTextGetsAWarning(String change) {
+  void aVectorGoesWithItsTextAndFollowsTheNext(String change) {
     for (String which : List.of("\"id\":\"orphan\"", "\"filters\":\"kind = 'orphan'\"")) {
       write("\"id\":\"orphan\",\"text\":\"%s\",\"metadata\":{\"kind\":\"orphan\"}".formatted(OLD));
       JsonNode removed = post(C + "/vectors/patch", "{%s,%s}".formatted(which, change));
       assertThat(removed.at("/warnings/0/message").asText())
           .startsWith("1 record (id \"orphan\"): the patch leaves no text");
+      assertThat(read("orphan").path("vector")).isEmpty();
       String patch = "{\"id\":\"orphan\",\"metadata\":{\"text\":\"%s\"}}".formatted(NEW);
-      assertThat(post(C + "/vectors/patch", patch).at("/warnings/0/message").asText())
-          .contains("the vector stays, because");
-      assertThat(read("orphan").path("vector")).isEqualTo(vectorOf(OLD));
+      assertThat(post(C + "/vectors/patch", patch).has("warnings")).isFalse();
+      assertThat(read("orphan").path("vector")).isEqualTo(vectorOf(NEW));
     }
+  }
+
+  @Test
+  void aGivenVectorOfTheModelFollowsItsText() {
+    post(C + "/vectors", "{\"vectors\":[%s]}".formatted(record("given", vectorOf(OLD), OLD)));
+    patch("path", "given", NEW);
+    assertThat(read("given").path("vector")).isEqualTo(vectorOf(NEW));
+  }
+
+  @Test
+  void anErrorOfGrpcNamesTheFieldOfItsRequest() {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
+    var request = UpsertRequest.newBuilder().setCollection("notes");
+    request.addRecordsBuilder().setId("short").addVector(1);
+    assertThatThrownBy(() -> RecordServiceGrpc.newBlockingStub(channel).upsert(request.build()))
+        .hasMessageContaining("records[0].vector");
+    channel.shutdownNow();
   }
 }

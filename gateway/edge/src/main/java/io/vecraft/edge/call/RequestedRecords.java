@@ -2,7 +2,6 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.write.RecordText;
@@ -11,27 +10,22 @@ import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.IntFunction;
 
 /**
  * Turns the records of a request into upserts. Safe for concurrent use.
  *
  * <ul>
  *   <li>A record's text is the field {@code text} of its metadata. The collection's embedding also
- *       makes a vector of it, unless the record brings one ({@link GivenVectors}) or has the field
- *       {@code vectors} and no {@code text}.
+ *       makes a vector of it, unless the record brings one or has the field {@code vectors} and no
+ *       {@code text}.
  *   <li>A text that would be neither embedded nor searched is refused, as in the first releases.
  *   <li>A record without the default vector of its collection gets a warning, unless it has the
  *       field {@code vectors} and so states which vectors it has.
  * </ul>
  */
-final class Upserts {
-  static final String NO_VECTOR = "no_vector";
-
+final class RequestedRecords {
   private static final float[] NONE = {};
 
   /** Stands for the default collection before its first vector has created it. */
@@ -41,84 +35,24 @@ final class Upserts {
   private final TextEmbedder texts;
   private final QueryProcessor query;
   private final Checks checks;
-  private final GivenVectors given;
-  private final StoredTexts stored;
 
-  Upserts(TextEmbedder texts, QueryProcessor query, StoredTexts stored, Checks checks) {
-    this.given = new GivenVectors(stored, texts);
+  RequestedRecords(TextEmbedder texts, QueryProcessor query, Checks checks) {
     this.query = query;
-    this.stored = stored;
     this.texts = texts;
     this.checks = checks;
   }
 
   /**
-   * The upserts for one collection, in the order of the records. Blocks.
-   *
-   * @param path of the record at a position, for the messages of the embedding
+   * In the order of the records. An upsert has a text if its vector is still to be made of that.
    */
-  List<WriteItem.Upsert> of(
-      Call call, String collection, List<RecordParams> records, IntFunction<String> path) {
-    List<WriteItem.Upsert> served = forServing(call, collection, records, path);
-    return StandbyWrites.of(texts, stored, checks, call, collection)
-        .map(standby -> standby.upserts(served, path))
-        .orElse(served);
-  }
-
-  private List<WriteItem.Upsert> forServing(
-      Call call, String collection, List<RecordParams> records, IntFunction<String> path) {
+  List<WriteItem.Upsert> upserts(Call call, String collection, List<RecordParams> records) {
     // Records that have a vector and no text need no definition to be checked.
     boolean plain = records.stream().allMatch(r -> r.vector().isPresent() && r.text().isEmpty());
     CollectionDefinition definition = plain ? PLAIN : definition(call, collection, records);
-    var upserts = new ArrayList<WriteItem.Upsert>(records.size());
-    var embedded = new TreeMap<Integer, String>();
-    for (int i = 0; i < records.size(); i++) {
-      RecordParams record = records.get(i);
-      WriteItem.Upsert upsert =
-          plain ? upsert(record, record.metadata(), "") : checked(call, record, definition);
-      if (!upsert.text().isEmpty()) {
-        embedded.put(i, upsert.text());
-      }
-      upserts.add(upsert);
-    }
-    boolean embeds = texts.isKnownToEmbed(collection);
-    if (embeds && texts.reliedOn(call, collection).hasEmbeddingColumn()) {
-      return new ColumnUpserts(texts, stored, checks, call, collection).of(records, upserts, path);
-    }
-    warnOfPassages(call, records);
-    if (embeds) {
-      given
-          .outdated(call, collection, upserts, path)
-          .forEach((i, text) ->
-              embedded.put(i, checks.text(text, Checks.under(path.apply(i), "metadata.text"))));
-    }
-    List<Integer> positions = List.copyOf(embedded.keySet());
-    float[][] made =
-        texts.embedDocuments(
-            call,
-            collection,
-            List.copyOf(embedded.values()),
-            i -> {
-              int at = positions.get(i);
-              return List.of(
-                  new Subject(records.get(at).id(), Checks.under(path.apply(at), "text")));
-            });
-    for (int i = 0; i < made.length; i++) {
-      upserts.set(positions.get(i), upserts.get(positions.get(i)).withVector(made[i]));
-    }
-    return upserts;
-  }
-
-  private static void warnOfPassages(Call call, List<RecordParams> records) {
-    for (RecordParams record : records) {
-      if (record.passages().size() > 1) {
-        call.warnings()
-            .add(
-                Warning.NO_PASSAGES,
-                new Subject(record.id(), Checks.under(record.path(), "passages")),
-                "the collection has no embedding with passages, so only the vector of the first is stored");
-      }
-    }
+    return records.stream()
+        .map(record ->
+            plain ? upsert(record, record.metadata(), "") : checked(call, record, definition))
+        .toList();
   }
 
   private CollectionDefinition definition(
@@ -152,7 +86,6 @@ final class Upserts {
     return record.vector().isEmpty() && !definition.getEmbeddingJson().isEmpty();
   }
 
-  /** The upsert; it has a text if its vector is still to be made of that. */
   private WriteItem.Upsert checked(
       Call call, RecordParams record, CollectionDefinition definition) {
     if (record.text().isEmpty()) {
@@ -175,7 +108,7 @@ final class Upserts {
         && RecordText.in(record.metadata()).filter(other -> !other.equals(text)).isPresent()) {
       call.warnings()
           .add(
-              StoredTexts.VECTOR_MISMATCH,
+              TextRule.VECTOR_MISMATCH,
               new Subject(record.id(), field),
               "the vector is made of text, but the record keeps metadata.text, which differs. Unless"
                   + " that is intended, give only one of the two");
@@ -218,7 +151,7 @@ final class Upserts {
     }
     call.warnings()
         .add(
-            NO_VECTOR,
+            TextRule.NO_VECTOR,
             new Subject(record.id(), field),
             "a record has no vector, so no search by vector finds it; if that is intended, give"
                 + " it \"vectors\": {}");
