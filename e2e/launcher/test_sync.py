@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -17,7 +19,8 @@ from typing import Any
 
 import pytest
 import vecraft
-from mcp import Client
+from mcp import Client, StdioServerParameters
+from PIL import Image, ImageDraw
 from vecraft.langchain import VecraftRetriever, VecraftVectorStore
 
 from program import HOME, LAUNCHER, TIMEOUT_S, Program, Server, until
@@ -44,7 +47,7 @@ def test_a_folder_is_synced_and_each_interface_shows_its_passages(
 
     long, short = asyncio.run(ask())["results"]
     best, second = long["passages"]
-    assert long["metadata"].keys() == {"title", "path", "source", "digest"}
+    assert long["metadata"].keys() == {"title", "path", "source", "type", "folder", "modified"}
     assert "text" in short["metadata"] and "passages" not in short
 
     shown = shared_server.run("search", "synced", "boiler", "--passages=2").stdout
@@ -84,6 +87,45 @@ def test_watch_follows_a_tenants_folder_and_ends_with_its_command(
             watch.kill()
         # The output ends only when Python has ended too.
         watch.communicate(timeout=TIMEOUT_S)
+
+
+def test_an_agent_gets_a_folder_that_is_followed_and_never_written(program, tmp_path):
+    notes = tmp_path / "notes"
+    notes.mkdir()
+    (notes / "heat.md").write_text(FILLER + "# Heating\nThe boiler is serviced in October.")
+    assert "vecraft mcp --files" in program.run("mcp", "notes", code=2).stderr
+    environment = program.environment(PYTHON | {"XDG_CACHE_HOME": str(tmp_path / "cache")})
+    command = StdioServerParameters(
+        command=str(LAUNCHER), args=["mcp", "--files", str(notes)], env=environment
+    )
+
+    async def found(client, text):
+        while True:
+            answer = await client.call_tool("search", {"collection": "files", "text": text})
+            if len(answer.content) == 1 and (hits := json.loads(answer.content[0].text)["results"]):
+                return hits[0]
+            await asyncio.sleep(0.2)
+
+    async def ask():
+        async with Client(command, mode="legacy") as client:
+            assert (await found(client, "boiler"))["passages"][0]["heading"] == "Heating"
+            (notes / "new.txt").write_text("Parking permits")
+            assert (await found(client, "parking"))["id"] == "notes/new.txt"
+
+    asyncio.run(asyncio.wait_for(ask(), TIMEOUT_S))
+    assert {file.name for file in notes.iterdir()} == {"heat.md", "new.txt"}
+
+
+@pytest.mark.last_tier
+def test_the_manuals_reader_finds_the_words_of_a_scan(program, tmp_path):
+    scan = Image.new("L", (600, 120), "white")
+    ImageDraw.Draw(scan).text((20, 30), "Boiler warranty", font_size=48)
+    (tmp_path / "scans").mkdir()
+    scan.save(tmp_path / "scans/-first page.png")
+    [command] = re.findall(r"\./vecraft (sync .*tesseract.*)", (HOME / "docs/files.md").read_text())
+    server = program.serve("--data", "data")
+    server.run(*shlex.split(command), env=PYTHON)
+    assert "Boiler **warranty**" in server.run("search", "docs", "warranty").stdout
 
 
 @pytest.fixture

@@ -53,7 +53,7 @@ class Checkout:
             self.write(name, text)
             (home / name).chmod(0o755)
         needs = ("ETCD", "MINIO", "CURL", "CHROMIUM", "NPM", "PGBOUNCER")
-        needs += ("ARGOCD", "HELM", "REDIS_SERVER")
+        needs += ("ARGOCD", "HELM", "REDIS_SERVER", "TESSERACT")
         self.environment = {f"VECRAFT_{need}": "true" for need in needs} | {
             "PATH": f"{home}/target/bin:{os.environ['PATH']}",
             "VECRAFT_POSTGRES": f"{home}/target/bin",

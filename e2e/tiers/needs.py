@@ -20,6 +20,7 @@ class Need(enum.Enum):
     ARGOCD = "there is no argocd (install it, or name the program in VECRAFT_ARGOCD)"
     HELM = "there is no Helm 4 (install it, or name the program in VECRAFT_HELM)"
     REDIS_SERVER = "there is no Redis (install it, or name the program in VECRAFT_REDIS_SERVER)"
+    TESSERACT = "Tesseract is not installed"
     NPM = "npm is not installed"
     PGBOUNCER = "there is no PgBouncer (install it, or name the program in VECRAFT_PGBOUNCER)"
     POSTGRES = "there is no PostgreSQL (install it, or name its folder bin in VECRAFT_POSTGRES)"

@@ -118,7 +118,7 @@ def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
             suite, needs=(*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
         )
     if suite.target == "launcher" and tier is Tier.ALL:
-        return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CURL))
+        return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CURL, Need.TESSERACT))
     return suite
 
 

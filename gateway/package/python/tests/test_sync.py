@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import hashlib
 import io
 import os
+import random
 import shutil
+import subprocess
+import time
 import uuid
+import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -16,7 +21,6 @@ from reportlab.pdfgen.canvas import Canvas
 from vecraft_client import ConflictError, InvalidArgumentError, VecraftWarning
 
 import vecraft
-from vecraft._sync import readers
 from vecraft._sync.run import Folder, Run
 
 pytestmark = pytest.mark.filterwarnings("error::vecraft_client.VecraftWarning")
@@ -59,6 +63,14 @@ def pdf(*pages: str, **options: Any) -> bytes:
     return canvas.getpdfdata()
 
 
+def packed(parts: dict[str, str]) -> bytes:
+    file = io.BytesIO()
+    with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        for name, text in parts.items():
+            archive.writestr(name, text)
+    return file.getvalue()
+
+
 def word() -> bytes:
     document, file = docx.Document(), io.BytesIO()
     document.add_heading("Travel")
@@ -82,7 +94,7 @@ def test_each_format_is_found_with_its_place(docs: vecraft.Collection, book: Pat
     assert str(docs.search("parking permits")[0].passages[0]).startswith("page 1: Parking")
     hit = docs.search("parental leave")[0]
     best, text = hit.passages[0], hit.metadata["text"]
-    assert (hit.id, best.page) == ("book/leave.PDF", text.count("\f", 0, best.start) + 1)
+    assert (hit.id, best.page) == ("book/leave.PDF", 2)
     assert "Parental" in best.text and text.split("\f")[1] == "Parental leave lasts a year."
     best = docs.search("boiler serviced")[0].passages[0]
     lines = (book / "sub dir/heat.md").read_text().splitlines()
@@ -128,26 +140,28 @@ def test_an_interrupted_run_is_continued(
 
 
 def test_a_file_that_cannot_be_indexed_is_named_and_keeps_its_record(
-    docs: vecraft.Collection, book: Path, monkeypatch: pytest.MonkeyPatch
+    docs: vecraft.Collection, book: Path
 ) -> None:
-    monkeypatch.setattr(readers, "PAGES_MAX", 2)
     cases = {
         "scan.pdf": (pdf(""), "OCR"),
         "locked.pdf": (pdf("secret", encrypt="password"), "password"),
         "cut.pdf": (pdf("half")[:200], "damaged"),
         "empty.pdf": (b"", "damaged"),
-        "long.pdf": (pdf("a", "b", "c"), "3 pages, and the limit is 2"),
+        "long.pdf": (pdf(*[""] * 5_001), "5,001 pages, and the limit is 5,000"),
         "cut.docx": (word()[:999], "cannot be parsed"),
         "binary.txt": (bytes(range(256)), "not text"),
         "binary.py": (bytes(range(256)), "not text"),
         "russian.txt": ("Привет, мир".encode("cp1251"), "name its encoding"),
-        "large.txt": ("word " * 300_000, "raise the server's limits"),
+        "lines.txt": ("a\n" * 900_000, "400,000 lines"),
+        "deep.html": ("<span>" * 2_000, "nested too deeply"),
+        "packed.docx": (packed({"word/document.xml": " " * (129 << 20)}), "its unpacked XML"),
+        "nested.eml": ("Content-Type: message/rfc822\n\n" * 10 + "a", "the limit is 8"),
         "huge.txt": ("a" * (17 << 20), "the limit is 16,777,216"),
     }
     good = {".pdf": pdf("good"), ".docx": word()}
     docs.sync(write(book, {name: good.get(Path(name).suffix, "good") for name in cases}))
     before = texts(docs)
-    cases["slides.pptx"] = (b"PK", "not supported")
+    cases["slides.ppt"] = (b"PK", "not supported")
     write(book, {name: content for name, (content, _) in cases.items()} | {"new": "fine"})
     with pytest.warns(VecraftWarning, match="is not indexed") as warned:
         result = docs.sync(book)
@@ -232,3 +246,143 @@ def test_passages_reach_batches_tables_and_copies(
     copy.upload(docs.scroll())
     assert copy.get("a").passages == docs.get("a").passages != []
     db.drop(copy.name)
+
+
+@pytest.mark.parametrize(
+    "definition", [{}, {"text_fields": ["text"]}, {"embedding": "hashing", "passages": True}]
+)
+def test_a_file_is_found_by_its_name_and_cited_by_its_place(db, book, definition):
+    docs = db.create_collection(f"named-{uuid.uuid4().hex}", **definition)
+    files = {
+        "taxes/BoilerWarranty_2026.txt": "Valid until May.",
+        "plan.pdf": pdf("Welcome", "Agenda", "The warehouse moves"),
+        "rules.md": f"# Rules\n{FILLER}## Pets\n```\n# no heading\n```\nDogs wait.\n## End\nBye",
+    }
+    docs.sync(write(book, files))
+    db.create_collection(docs.name, **definition)
+    for words in ("boiler warranty", "taxes"):
+        assert docs.search(words)[0].id == "book/taxes/BoilerWarranty_2026.txt"
+    assert docs.search("warehouse")[0].passages[0].place == "page 3"
+    assert docs.search("Warehuose Logs").corrections == {"Warehuose": "warehouse"}
+    assert docs.search("dogs")[0].passages[0].place == "Pets"
+    db.drop(docs.name)
+
+
+def test_fields_follow_the_file_and_those_added_by_hand_stay(docs, book):
+    write(book, {"home/a.md": "---\ntitle: Garden\ntags: [home]\nv: 1.10\npath: x\n---\nRoses"})
+    os.utime(book / "home/a.md", (0, 1_700_000_000))
+    docs.sync(book)
+    fields = docs.get("book/home/a.md").metadata
+    assert [fields[name] for name in ("title", "tags", "v", "type", "folder", "path")] == [
+        "Garden",
+        ["home"],
+        "1.10",
+        "md",
+        "home",
+        "home/a.md",
+    ]
+    assert docs.count(filters="modified < '2024-01-01'") == 1
+    docs.patch("book/home/a.md", {"checked": True})
+    docs.sync(write(book, {"home/a.md": "Tulips"}))
+    (book / "home/a.md").rename(book / "b.md")
+    docs.sync(book)
+    fields = docs.get("book/b.md").metadata
+    assert fields["checked"] and "tags" not in fields
+
+
+def test_another_folder_of_the_name_is_refused_and_a_moved_one_continues(docs, book, tmp_path):
+    docs.sync(write(book, {"README": "work", "a": "plans", "b": "more"}))
+    with pytest.raises(ConflictError, match="another source"):
+        docs.sync(write(tmp_path / "home/book", {"README": "home"}))
+    clone = write(tmp_path / "clone/book", {"README": "work", "a": "plans"})
+    assert docs.sync(clone) == vecraft.SyncResult(removed=["b"], unchanged=["README", "a"])
+    assert docs.sync(write(clone, {"c": "one"}) / "c") == vecraft.SyncResult(added=["c"])
+    with pytest.raises(InvalidArgumentError, match="folder of a database"):
+        docs.sync(write(book, {"admin.key": "key", "journal/1": ""}))
+
+
+def test_generated_files_leave_without_force_and_return_if_included(docs, book):
+    write(book, {f"node_modules/{n}.js": f"{n}" for n in range(11)} | {"package-lock.json": "{}"})
+    assert len(docs.sync(book, include=["node_modules", "*.json"]).added) == 12
+    again = docs.sync(book)
+    assert len(again.removed) == 12 and len(again.skipped) == 2
+
+
+def test_a_long_text_has_several_records_with_the_places_of_the_file(db, book):
+    docs = db.create_collection(f"long-{uuid.uuid4().hex}")
+    docs.sync(write(book, {"manual.txt": (FILLER + "\f") * 999 + "The last word is zymurgy."}))
+    [hit] = docs.search("zymurgy")
+    assert (hit.metadata["path"], hit.passages[0].page) == ("manual.txt", 1_000)
+    assert docs.sync(book).unchanged == ["manual.txt"]
+    docs.delete(hit.id)
+    assert docs.sync(book).changed == ["manual.txt"]
+    docs.sync(write(book, {"manual.txt": "short"}))
+    assert docs.count() == 1
+    db.drop(docs.name)
+
+
+@pytest.mark.ci_tier
+def test_a_reader_that_crashes_grows_or_hangs_fails_alone(docs, book, monkeypatch):
+    write(book, dict.fromkeys(["a.crash", "b.grow", "c.hang", "it's -a $b.fine"], "before"))
+    docs.sync(book)
+    readers = {
+        "crash": lambda _: os._exit(9),
+        "grow": lambda _: "a" * (3 << 30),
+        ".FINE": "sed s/before/after/ {}",
+    }
+    with pytest.warns(VecraftWarning):
+        failed = docs.sync(book, readers=readers).failed
+        monkeypatch.setattr("vecraft._sync.file.SECONDS", 0.5)
+        failed |= docs.sync(book / "c.hang", readers={"hang": lambda _: time.sleep(999)}).failed
+    assert (
+        "crashed" in failed["a.crash"]
+        and "memory" in failed["b.grow"]
+        and "took over" in failed["c.hang"]
+    )
+    assert texts(docs) == dict.fromkeys(failed, "before") | {"it's -a $b.fine": "after"}
+
+
+def test_what_is_ignored_agrees_with_git(book):
+    draw = random.Random(os.environ.get("VECRAFT_SEED", "1"))
+    paths = [
+        f"{a}{b}{name}"
+        for a in ("", "a/", "b/")
+        for b in ("", "a/", "c d/")
+        for name in ("x.md", "y.log", "#z")
+    ]
+    steps = ["a", "b", "c d", "*", "**", "*.md", "?.log", "[xy].*", "[!x].md", r"\#z", "X.MD"]
+    write(book / "docs", dict.fromkeys(paths, "text"))
+    subprocess.run(["git", "init", "-q", book], check=True)
+
+    def lines(beginnings, last):
+        return "".join(
+            draw.choice(["", "", "!"])
+            + draw.choice(beginnings)
+            + "/".join([*draw.sample(steps, draw.randrange(2)), draw.choice(last)])
+            + draw.choice(["", "", "/", " "])
+            + "\n"
+            for _ in range(3)
+        )
+
+    for _ in range(150):
+        files = {name: lines(["", "/"], steps) for name in ("docs/.gitignore", "docs/a/.gitignore")}
+        # Rules from outside that ignore the whole folder do not count, since it was asked for.
+        files |= {
+            name: lines(["", "docs/"], steps[:3] + steps[5:])
+            for name in (".gitignore", ".git/info/exclude")
+        }
+        write(book, files)
+        git = subprocess.run(
+            ["git", "check-ignore", *paths], cwd=book / "docs", capture_output=True, text=True
+        )
+        listed = Folder(book / "docs", None, (), None).listing().files
+        assert set(paths) - listed.keys() == set(git.stdout.splitlines()), files
+
+
+def test_a_record_of_an_earlier_release_is_brought_up_to_date(docs, book):
+    digest = hashlib.sha256(b"1 None Roses").hexdigest()
+    docs.upsert({"id": "book/a.md", "text": "Roses", "path": "a.md", "digest": digest, "type": "x"})
+    assert docs.sync(write(book, {"a.md": "Roses"})).changed == ["a.md"]
+    fields = docs.get("book/a.md").metadata
+    assert (fields["digest"], fields["type"], fields["folder"]) == (digest, "x", "")
+    assert digest not in repr(docs.search("roses"))

@@ -21,6 +21,13 @@ def short(value: Any) -> str:
     return repr(value)
 
 
+def metadata(fields: Mapping[str, Any]) -> str:
+    """Without what a synced file has only for later runs."""
+    is_file = "digest" in fields and "sync" in fields
+    hidden = ("digest", "sync", "text_format") if is_file else ()
+    return short({name: value for name, value in fields.items() if name not in hidden})
+
+
 def vector(values: Sequence[float] | None) -> str:
     """The first numbers of a vector."""
     if values is None or len(values) <= 4:

@@ -294,7 +294,7 @@ class SearchResult:
             id=repr(self.id),
             score=f"{self.score:.4f}",
             **({"scores": "{" + sources + "}"} if sources else {}),
-            metadata=_show.short(self.metadata),
+            metadata=_show.metadata(self.metadata),
             **more,
         )
 
@@ -376,7 +376,7 @@ class SearchResponse:
         ]
         for hit in shown:
             score = "" if math.isnan(hit.score) else f"  {hit.score:.4f}"
-            lines.append(f"  {_show.line(hit.id):{width}}{score}  {_show.short(hit.metadata)}")
+            lines.append(f"  {_show.line(hit.id):{width}}{score}  {_show.metadata(hit.metadata)}")
             lines += [
                 f"  {'':{width}}    {_show.line(name)}: {_show.line(passages[0].marked())}"
                 for name, passages in hit.highlights.items()
@@ -444,7 +444,7 @@ class Record(_Read):
             self,
             id=repr(self.id),
             version=str(self.version),
-            metadata=_show.short(self.metadata),
+            metadata=_show.metadata(self.metadata),
             vector=_show.vector(self.vector),
             **named,
         )
@@ -682,6 +682,8 @@ class Collection:
 
     def __repr__(self) -> str:
         more = {n: repr(self.raw[n]) for n in ("text_fields", "vectors", "ttl") if self.raw.get(n)}
+        if model := (self.raw.get("embedding") or {}).get("model"):
+            more["embedding"] = repr(model)
         return _show.fields(
             self,
             name=repr(self.name),

@@ -38,20 +38,22 @@ class Passage:
 
 @dataclass(frozen=True, kw_only=True)
 class HitPassage(Passage):
-    """A part of a record's text that has its own vector: ``metadata["text"][start:end]``."""
+    """A part of a record's text: ``metadata["text"][start:end]``."""
 
     end: int
     #: Of its beginning, from 1.
     line: int
-    #: Likewise; None unless form feeds end the pages of the text, as in a PDF.
+    #: Of the query's words in it; None unless form feeds end the pages of the text, as in a PDF.
     page: int | None = None
     #: Its similarity to the vector of the query; None if the query has none.
     score: float | None = None
+    #: Above these words, if the text is Markdown. It also names a slide or a sheet.
+    heading: str | None = None
 
     @property
     def place(self) -> str:
-        """Such as ``page 3`` or ``line 120``."""
-        return f"page {self.page}" if self.page else f"line {self.line}"
+        """Such as ``page 3``, ``line 120`` or a heading."""
+        return self.heading or (f"page {self.page}" if self.page else f"line {self.line}")
 
     def __str__(self) -> str:
         return f"{self.place}: {self.text}"
@@ -71,6 +73,7 @@ def passages_of(bodies: list[Json] | None) -> list[HitPassage]:
             line=p["line"],
             page=p.get("page"),
             score=p.get("score"),
+            heading=p.get("heading"),
         )
         for p in bodies or ()
     ]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 import os
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, overload
 from uuid import UUID
@@ -210,6 +210,8 @@ class Collection:
         *,
         source: str | None = None,
         exclude: Iterable[str] | str = (),
+        include: Iterable[str] | str = (),
+        readers: Mapping[str, Callable[[Path], str] | str] | None = None,
         encoding: str | None = None,
         dry_run: bool = False,
         force: bool = False,
@@ -217,13 +219,15 @@ class Collection:
     ) -> SyncResult:
         """Writes the new and changed files of a folder, and deletes the records of missing ones.
 
-        It reads PDF, Word, HTML, Markdown, text and code, and needs the extra ``files``. A file
+        It reads PDF, office files, mail, HTML and text, and needs the extra ``files``. A file
         that cannot be indexed gives a warning, is listed in ``failed``, and keeps its record.
 
         Args:
-            folder: without its hidden files, and those in a ``.gitignore``.
+            folder: or one file. Hidden and generated files, and those git ignores, are left out.
             source: begins the id of each record; by default the name of the folder.
             exclude: further patterns of the form of ``.gitignore``, such as ``"drafts/"``.
+            include: patterns of generated or ignored files that are read all the same.
+            readers: by suffix, a function from a path to its text, or a command with ``{}``.
             encoding: of the text files that are not Unicode.
             dry_run: reads the files and reports, but writes nothing.
             force: allows deleting more than half of the source, if that is over ten records.
@@ -232,7 +236,7 @@ class Collection:
         _sync.require_extra()
         from ._sync.run import Folder, Run
 
-        files = Folder(folder, source, exclude, encoding)
+        files = Folder(folder, source, exclude, encoding, include, readers)
         return Run(self._client, self.name, files, dry_run=dry_run, force=force).finish(progress)
 
     def upsert(self, records: Any) -> BatchResult:

@@ -60,7 +60,8 @@ def by_passage(hits: list[SearchResult]) -> list[SearchResult]:
 
 def _part(passage: HitPassage) -> Json:
     page = {"_page": passage.page} if passage.page else {}
-    return {TEXT: passage.text, "_start": passage.start, "_line": passage.line, **page}
+    heading = {"_heading": passage.heading} if passage.heading else {}
+    return {TEXT: passage.text, "_start": passage.start, "_line": passage.line, **page, **heading}
 
 
 def documents_of(texts: Iterable[str], metadatas: Sequence[Json] | None) -> list[Document]:

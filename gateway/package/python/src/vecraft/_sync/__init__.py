@@ -2,9 +2,13 @@
 
 from importlib.util import find_spec
 
+_LIBRARIES = (
+    "bs4 cloudpickle html5lib openpyxl oxmsg pypdfium2 python_calamine striprtf wcmatch yaml"
+)
+
 
 def require_extra() -> None:
     """Fails before any work, rather than at the first file that needs a library."""
-    for library in ("pathspec", "pypdfium2", "mammoth", "markdownify", "html5lib"):
+    for library in _LIBRARIES.split():
         if find_spec(library) is None:
             raise ImportError(f"sync needs {library}: install vecraft with its extra [files]")

@@ -41,7 +41,8 @@ def _client(given: dict[str, Any]) -> Operations:
     return client.tenant(given["tenant"]) if given["tenant"] else client
 
 
-def _once(client: Operations, folder: Folder, given: dict[str, Any]) -> int:
+def _once(client: Operations, folder: Folder, given: dict[str, Any], told: set[str]) -> int:
+    """``told`` has the problems of the last run, which are not repeated."""
     run = Run(client, given["collection"], folder, dry_run=given["dry_run"], force=given["force"])
     for done, (path, outcome) in enumerate(run.steps(), 1):
         if outcome:
@@ -49,10 +50,13 @@ def _once(client: Operations, folder: Folder, given: dict[str, Any]) -> int:
     result = run.result
     for path in result.removed:
         _note(f"removed {path}")
-    for path, reason in result.skipped.items():
-        _note(f"skipped {path}: {reason}")
-    for path, reason in result.failed.items():
-        _note(f"error: {path}: {reason}")
+    problems = [f"skipped {path}: {reason}" for path, reason in result.skipped.items()]
+    problems += [f"error: {path}: {reason}" for path, reason in result.failed.items()]
+    for problem in problems:
+        if problem not in told:
+            _note(problem)
+    told.clear()
+    told.update(problems)
     summary = f"Dry run, nothing is written: {result}" if given["dry_run"] else str(result)
     print(json.dumps(vars(result)) if given["json"] else summary, flush=True)
     return 1 if result.failed else 0
@@ -79,13 +83,25 @@ def _watch(folder: Folder, synced: object, sync: Callable[[], object]) -> None:
 
 
 def _run(given: dict[str, Any]) -> int:
-    folder = Folder(given["folder"], given["source"], given["exclude"], given["encoding"])
+    folder = Folder(
+        given["folder"],
+        given["source"],
+        given["exclude"],
+        given["encoding"],
+        given.get("include", ()),
+        given.get("readers"),
+    )
     client = _client(given)
     state = folder.listing().state if given["watch"] else None
-    status = _once(client, folder, given)
+    told: set[str] = set()
+    status = _once(client, folder, given, told)
     if given["watch"]:
         # Force is meant for what the user has seen, not for a mount that is lost later.
-        _watch(folder, state, lambda: _once(client, folder, given | {"force": False}))
+        _watch(
+            folder,
+            state,
+            lambda: _once(client, folder, given | {"force": given.get("mirror", False)}, told),
+        )
     return status
 
 

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import os
+import re
 import stat
 from collections.abc import Iterable
-from contextlib import suppress
 from pathlib import Path
 
-from pathspec import GitIgnoreSpec
-
-#: The patterns of each .gitignore, with the path of its folder; the innermost comes first.
-_Ignored = list[tuple[str, GitIgnoreSpec]]
+from .ignoring import Patterns, of_repository, verdict
 
 #: Word keeps a lock file, ~$NAME, beside each open document.
 _HIDDEN = (".", "~$")
+_GENERATED = re.compile(
+    r"(node_modules|bower_components|__pycache__|site-packages|__MACOSX|.*\.egg-info)/"
+    r"|package-lock\.json|npm-shrinkwrap\.json|packages\.lock\.json|pnpm-lock\.yaml|go\.sum"
+    r"|.*\.(lock|lockfile|min\.m?js|min\.css|bundle\.js|js\.map|css\.map|pb\.go|bak|orig|swp|tmp)"
+    r"|.*_pb2\.py|.*\.e?ps|.*~|#.*#|desktop\.ini"
+)
 
 
 def name_of(file: Path) -> str:
@@ -23,9 +26,14 @@ def name_of(file: Path) -> str:
 
 
 class Listing:
-    """The files below a folder, by their paths in it. ``root`` has no links."""
+    """The files below a folder, by their paths in it. ``root`` has no links.
 
-    def __init__(self, root: Path, exclude: Iterable[str]) -> None:
+    ``only`` names the one file to list, whatever ignores it.
+    """
+
+    def __init__(
+        self, root: Path, exclude: Iterable[str], include: Iterable[str], only: str | None
+    ) -> None:
         self.files: dict[str, Path] = {}
         #: Files and folders whose content is unknown, so that their records must stay.
         self.failed: dict[str, str] = {}
@@ -33,33 +41,51 @@ class Listing:
         #: It differs after any change of a file.
         self.state: dict[str, tuple[int, int, int]] = {}
         self._root = root
-        self._excluded = GitIgnoreSpec.from_lines(exclude)
+        #: What exists, and is left out by a default.
+        self.passed_over: set[str] = set()
+        self._excluded = Patterns(exclude)
+        self._included = Patterns(include)
         self._linked: set[Path] = set()
-        self._folder(root, "", [])
+        if only:
+            self._root = (root / only).resolve().parent
+            self._entry(root / only, name_of(root / only), [])
+        elif _is_database(root):
+            raise ValueError(f"{root} is the folder of a database; keep the documents in another")
+        else:
+            self._outer = of_repository(root)
+            self._folder(root, "", [])
 
-    def _folder(self, folder: Path, prefix: str, ignored: _Ignored) -> None:
-        entries = sorted(folder.iterdir())
-        if folder / "admin.key" in entries and folder / "journal" in entries:
-            self.skipped[prefix or "."] = "it is the folder of a database, with its key"
+    def _folder(self, folder: Path, prefix: str, ignored: list[Patterns]) -> None:
+        if _is_database(folder):
+            self.skipped[prefix] = "it is the folder of a database, with its key"
             return
-        if (folder / ".gitignore").is_file():
-            ignored = [(prefix, _patterns(folder / ".gitignore")), *ignored]
-        for entry in entries:
+        ignored = [Patterns.of_file(folder / ".gitignore", below=prefix), *ignored]
+        for name in sorted(os.listdir(folder)):
+            entry = folder / name
             path = prefix + name_of(entry)
-            matched = path + "/" if os.path.isdir(entry) else path
-            if not entry.name.startswith(_HIDDEN) and not self._is_ignored(matched, ignored):
+            if not name.startswith(_HIDDEN) and self._is_wanted(entry, path, ignored):
                 try:
                     self._entry(entry, path, ignored)
                 except OSError as error:
                     self.failed[path] = error.strerror or str(error)
 
-    def _is_ignored(self, path: str, ignored: _Ignored) -> bool:
-        for prefix, patterns in [("", self._excluded), *ignored]:
-            if (matches := patterns.check_file(path[len(prefix) :]).include) is not None:
-                return matches
+    def _is_wanted(self, entry: Path, path: str, ignored: list[Patterns]) -> bool:
+        is_folder = os.path.isdir(entry)
+        if (is_excluded := self._excluded.verdict(path, is_folder)) is not None:
+            return not is_excluded
+        if self._included.verdict(path, is_folder):
+            return True
+        if is_ignored := verdict(ignored, path, is_folder):
+            return False
+        if is_ignored is False or not verdict(self._outer, path, is_folder):
+            is_environment = is_folder and os.path.exists(entry / "pyvenv.cfg")
+            if not is_environment and not _GENERATED.fullmatch(entry.name + "/" * is_folder):
+                return True
+            self.skipped[path + "/" * is_folder] = "it is generated; name it in include to read it"
+        self.passed_over.add(path)
         return False
 
-    def _entry(self, entry: Path, path: str, ignored: _Ignored) -> None:
+    def _entry(self, entry: Path, path: str, ignored: list[Patterns]) -> None:
         status = entry.stat()
         target = entry.resolve() if entry.is_symlink() else entry
         if not target.is_relative_to(self._root):
@@ -79,11 +105,5 @@ class Listing:
             self._folder(target, path + "/", ignored)
 
 
-def _patterns(file: Path) -> GitIgnoreSpec:
-    valid = []
-    for line in file.read_text(encoding="utf-8-sig", errors="backslashreplace").splitlines():
-        # Git ignores a malformed pattern too.
-        with suppress(ValueError):
-            GitIgnoreSpec.from_lines([line])
-            valid.append(line)
-    return GitIgnoreSpec.from_lines(valid)
+def _is_database(folder: Path) -> bool:
+    return os.path.exists(folder / "admin.key") and os.path.exists(folder / "journal")

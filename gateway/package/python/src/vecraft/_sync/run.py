@@ -5,9 +5,10 @@ The digest of a file is written with its text, so a run may end anywhere and the
 
 from __future__ import annotations
 
+import hashlib
 import os
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import closing, contextmanager
 from pathlib import Path, PurePosixPath
 
 from vecraft_client import ConflictError, NotFoundError, Upsert
@@ -18,10 +19,13 @@ from vecraft_client._upload import _TEXT_BYTES, _TEXTS
 from vecraft_client._values import refused, texts
 from vecraft_client._warn import warn
 
+from .file import File
 from .listing import Listing, name_of
-from .readers import File, NoDocumentError
+from .own_reader import OwnReader
+from .readers.document import NoDocumentError
 from .result import SyncResult
 from .source import Source
+from .worker import Worker
 
 #: More removals than these need ``force``, if they are also more than half of the source.
 _REMOVALS_FREE = 10
@@ -36,6 +40,8 @@ class Folder:
         source: str | None,
         exclude: Iterable[str] | str,
         encoding: str | None,
+        include: Iterable[str] | str = (),
+        readers: Mapping[str, Callable[[Path], str] | str] | None = None,
     ) -> None:
         if not os.fspath(path):
             raise refused("the name of the folder is empty", "folder")
@@ -44,18 +50,29 @@ class Folder:
         except LookupError:
             raise refused(f"{encoding!r} is not an encoding", "encoding") from None
         self.path = Path(os.path.abspath(os.path.expanduser(path)))
+        #: The name of the one file that was asked for.
+        self.only = self.path.name if os.path.isfile(self.path) else None
+        self.path = self.path.parent if self.only else self.path
+        self.origin = hashlib.sha256(os.fsencode(self.path)).hexdigest()[:16]
+        self.readers = {
+            suffix.lstrip("*.").lower(): OwnReader(given)
+            for suffix, given in (readers or {}).items()
+        }
         # A link keeps its name when it is pointed at a newer folder.
         self.source = name_of(self.path) if source is None else source
         self.encoding = encoding
         self._exclude = texts(exclude, "exclude")
+        self._include = texts(include, "include")
 
     def listing(self) -> Listing:
         try:
-            return Listing(Path(os.path.realpath(self.path)), self._exclude)
+            return Listing(
+                Path(os.path.realpath(self.path)), self._exclude, self._include, self.only
+            )
         except OSError as error:
             raise refused(f"{error.filename} cannot be read: {error.strerror}", "folder") from None
         except ValueError as error:
-            raise refused(str(error), "exclude") from None
+            raise refused(str(error), "folder") from None
 
 
 class Run:
@@ -68,16 +85,21 @@ class Run:
         try:
             self._source.require_texts()
             # Before the listing, or a file that another run adds meanwhile would count as gone.
-            self._stored = self._source.digests()
+            self._stored = self._source.stored()
         except NotFoundError:
             if not dry_run:
                 raise
             warn(f"collection {collection} does not exist yet")
             self._stored = {}
+        if folder.only:
+            name = name_of(Path(folder.only))
+            self._stored = {path: one for path, one in self._stored.items() if path == name}
+        self._by_digest = {one.digest: path for path, one in self._stored.items()}
         self._folder = folder
         self._dry_run = dry_run
         listing = folder.listing()
         self._files = listing.files
+        self._passed_over = listing.passed_over
         self.result = SyncResult(failed=listing.failed, skipped=listing.skipped)
         #: The digests of the files to write, by path.
         self.pending: dict[str, str] = {}
@@ -99,10 +121,10 @@ class Run:
             self.result.failed[path] = error.strerror or str(error)
 
     def _compare(self, path: str) -> None:
-        file = File(self._files[path], self._folder.encoding)
+        file = File(self._files[path], self._folder.encoding, self._folder.readers)
         if file.is_empty:
             self.result.skipped[path] = "it is empty"
-        elif file.digest == self._stored.get(path):
+        elif path in self._stored and self._stored[path].is_of(file):
             self.result.unchanged.append(path)
         else:
             self.pending[path] = file.digest
@@ -115,68 +137,96 @@ class Run:
         unwritten = {self.pending.get(path) for path in failed}
         return [
             path
-            for path, digest in self._stored.items()
+            for path, one in self._stored.items()
             if path not in present
-            and digest not in unwritten
-            and failed.isdisjoint([path, *map(str, PurePosixPath(path).parents)])
+            and one.digest not in unwritten
+            and failed.isdisjoint(_with_folders(path))
         ]
 
     def _check_removals(self) -> None:
         """An empty mount, or another folder of the same name, must not empty the source."""
+        stored, folder = self._stored, self._folder
+        digests = {*self.pending.values(), *(stored[path].digest for path in self.result.unchanged)}
         moved = set(self.pending.values())
-        lost = sum(self._stored[path] not in moved for path in self._gone())
-        if lost > max(_REMOVALS_FREE, len(self._stored) / 2):
+        lost = sum(
+            stored[path].digest not in moved and self._passed_over.isdisjoint(_with_folders(path))
+            for path in self._gone()
+        )
+        same = sum(one.digest in digests for one in stored.values())
+        origins = {one.origin for one in stored.values()}
+        if None in origins:
+            is_other = not same and self._files.keys().isdisjoint(stored)
+        else:
+            is_other = folder.origin not in origins and lost > same
+        if lost > (0 if is_other else max(_REMOVALS_FREE, len(stored) / 2)):
             message = (
-                f"{self._folder.path} lacks {lost:,} of the {len(self._stored):,} files of source"
-                f" {self._source.name}. Nothing was changed: check the folder, or use force"
+                f"{folder.path} lacks {lost:,} of the {len(stored):,} files of source"
+                f" {self._source.name}. Nothing was changed. If it is another folder, give it"
+                " another source; to delete these records, use force"
             )
             if not self._dry_run:
                 raise ConflictError(message, status=409, code="conflict", field="force")
             warn(message)
 
-    def _record(self, path: str) -> Upsert | None:
-        document = None
+    def _records(self, path: str, worker: Worker) -> list[Upsert]:
+        former = path if path in self._stored else self._by_digest.get(self.pending[path])
+        is_copy = former != path and former in self._files
+        kept = self._source.added_by_hand(former) if former and not is_copy else {}
         with self._reading(path):
             # The file may have changed since it was compared, so its digest is taken again.
-            file = File(self._files[path], self._folder.encoding)
-            document = file.document()
-        if document is None:
-            return None
-        if not document.text.strip():
+            file = File(self._files[path], self._folder.encoding, self._folder.readers)
+            document = file.document(worker)
+            for warning in dict.fromkeys(document.warnings):
+                warn(f"{line(path)}: {line(warning)}")
+            if document.text.strip():
+                return self._source.records(path, file, document, self._folder.origin, kept)
             self.result.skipped[path] = "it has no text"
-            return None
-        if document.warning:
-            warn(f"{line(path)}: {document.warning}")
-        return self._source.record(path, file.digest, document)
+        return []
 
-    def _batches(self) -> Iterator[dict[str, Upsert | None]]:
-        """By path; None for a file without a record to write."""
-        batch: dict[str, Upsert | None] = {}
+    def _batches(self) -> Iterator[dict[str, list[Upsert]]]:
+        batch: dict[str, list[Upsert]] = {}
         size = 0
-        for path in self.pending:
-            record = self._record(path)
-            more = len(record.metadata["text"].encode(errors="replace")) if record else 0
-            if batch and (size + more > _TEXT_BYTES or len(batch) == _TEXTS):
-                yield batch
-                batch, size = {}, 0
-            batch[path] = record
-            size += more
+        with closing(Worker()) as worker:
+            for path in self.pending:
+                records = self._records(path, worker)
+                more = sum(len(one.metadata["text"].encode(errors="replace")) for one in records)
+                if batch and (size + more > _TEXT_BYTES or len(batch) == _TEXTS):
+                    yield batch
+                    batch, size = {}, 0
+                batch[path] = records
+                size += more
         yield batch
+
+    def _write(self, batch: dict[str, list[Upsert]]) -> None:
+        records = []
+        for path, parts in batch.items():
+            same = self._by_digest.get(self.pending[path], path)
+            records += [
+                one if same == path else self._source.with_vectors_of(same, one) for one in parts
+            ]
+        # The parts of a long text are a batch of their own, and each fills a request.
+        for some in [[one] for one in records] if len(batch) == 1 else [records]:
+            self.result.failed.update(self._source.write(some))
+        replaced = (
+            path
+            for path in batch
+            if batch[path] and path in self._stored and path not in self.result.failed
+        )
+        ids = {one.id for one in records}
+        self._source.remove(
+            [id for path in replaced for id in self._stored[path].parts if id not in ids]
+        )
 
     def steps(self) -> Iterator[tuple[str, str | None]]:
         """Each pending path once it is done: "added", "changed", or None if it is not written."""
         result = self.result
-        by_digest = {digest: path for path, digest in self._stored.items()}
-
-        def reusing(record: Upsert) -> Upsert:
-            same = by_digest.get(record.metadata["digest"])
-            return record if same is None else self._source.with_vectors_of(same, record)
-
+        if not self._dry_run:
+            self._source.prepare()
         for batch in self._batches():
             if any(batch.values()) and not self._dry_run:
-                result.failed.update(self._source.write([reusing(r) for r in batch.values() if r]))
-            for path, record in batch.items():
-                if record is None or path in result.failed:
+                self._write(batch)
+            for path, records in batch.items():
+                if not records or path in result.failed:
                     yield path, None
                 elif path in self._stored:
                     result.changed.append(path)
@@ -185,8 +235,8 @@ class Run:
                     result.added.append(path)
                     yield path, "added"
         result.removed.extend(self._gone())
-        if result.removed and not self._dry_run:
-            self._source.remove(result.removed)
+        if not self._dry_run:
+            self._source.remove([id for path in result.removed for id in self._stored[path].parts])
 
     def finish(self, shows_progress: bool | None) -> SyncResult:
         """Takes all steps, and warns of each file that has failed."""
@@ -199,3 +249,7 @@ class Run:
         for path, reason in self.result.failed.items():
             warn(f"{line(path)} is not indexed: {line(reason)}")
         return self.result
+
+
+def _with_folders(path: str) -> list[str]:
+    return [path, *map(str, PurePosixPath(path).parents)]

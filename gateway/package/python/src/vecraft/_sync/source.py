@@ -3,18 +3,38 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import replace
+import warnings
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from vecraft_client import InvalidArgumentError, OutcomeUnknownError, Upsert, VecraftError
 from vecraft_client._sync import Operations
 from vecraft_client._values import ID_BYTES_MAX, refused
+from vecraft_client._warn import warn
 
-from .readers import Document
+from . import fields
+from .file import File
+from .readers.document import Document
 
 _NAME_BYTES_MAX = 255
-_TITLE_CHARS_MAX = 200
 _PAGE = 256
+
+_PASSAGES = "vecraft.passages"
+
+
+@dataclass
+class Stored:
+    """The records of one file."""
+
+    digest: str = ""
+    #: Identifies the folder that it came from; None if an earlier release has written it.
+    origin: str | None = None
+    #: The digest, the reader and the number of parts that each record names, by its id.
+    parts: dict[str, tuple[str, str | None, int]] = field(default_factory=dict)
+
+    def is_of(self, file: File) -> bool:
+        """Not after a run that was interrupted between the parts of a long text."""
+        return set(self.parts.values()) == {(file.digest, file.reader, len(self.parts))}
 
 
 class Source:
@@ -39,22 +59,43 @@ class Source:
                 "collection",
             )
 
-    def _id(self, path: str) -> str:
-        whole = f"{self.name}/{path}".encode()
+    def prepare(self) -> None:
+        """Lets searches find the names of files, and show passages also without a model."""
+        info = self._client.get_collection(self._collection)
+        changes: dict[str, Any] = {}
+        if "text" in info.text_fields and fields.NAMES not in info.text_fields:
+            language = info.raw["text_fields"]["text"].get("language")
+            changes["text_fields"] = {fields.NAMES: {"language": language} if language else {}}
+        if not info.raw.get("embedding") and _PASSAGES not in info.raw.get("annotations", {}):
+            changes["annotations"] = {_PASSAGES: "true"}
+        try:
+            if changes:
+                self._client.alter_collection(info.name, **changes)
+        except VecraftError as error:
+            if not 400 <= error.status < 429:
+                raise
+            warn(f"to search the names of files, give {info.name} {changes}: {error.message}")
+
+    def _id(self, path: str, part: int = 1) -> str:
+        # No path has an empty name in it.
+        whole = f"{self.name}/{path}{f'//{part}' * (part > 1)}".encode()
         if len(whole) <= ID_BYTES_MAX:
             return whole.decode()
         end = "~" + hashlib.sha256(whole).hexdigest()[:32]
         return whole[: ID_BYTES_MAX - len(end)].decode(errors="ignore") + end
 
-    def digests(self) -> dict[str, str]:
+    def stored(self) -> dict[str, Stored]:
         """By path. Records that another program has written are left out."""
-        digests = {}
+        stored: dict[str, Stored] = {}
         prefix = self.name + "/"
         first, size = prefix, _PAGE
         while first.startswith(prefix):
-            query = {"from_id": first, "fields": ["path", "digest"], "k": size}
+            query = {"from_id": first, "fields": ["path", "digest", "sync"], "k": size}
             try:
-                page = self._client.query(self._collection, query, consistency_level="strong")
+                with warnings.catch_warnings():
+                    # The records of an earlier release or of another program lack these fields.
+                    warnings.filterwarnings("ignore", "no record has a value in field")
+                    page = self._client.query(self._collection, query, consistency_level="strong")
             except VecraftError as error:
                 if error.code != "limit_exceeded" or size == 1:
                     raise
@@ -62,28 +103,50 @@ class Source:
                 continue
             for record in page.results:
                 path, digest = record.metadata.get("path"), record.metadata.get("digest")
-                if isinstance(digest, str) and record.id == self._id(str(path)):
-                    digests[str(path)] = digest
+                state = _state(record.metadata)
+                if isinstance(digest, str) and record.id == self._id(
+                    str(path), state.get("part", 1)
+                ):
+                    one = stored.setdefault(str(path), Stored(digest, state.get("origin")))
+                    one.parts[record.id] = digest, state.get("reader"), state.get("parts", 1)
             first = page.next_id or ""
-        return digests
+        return stored
 
-    def record(self, path: str, digest: str, document: Document) -> Upsert:
-        title = " ".join((document.title or "").split()) or path.rpartition("/")[2]
-        metadata: dict[str, Any] = {
-            "title": title[:_TITLE_CHARS_MAX],
-            "path": path,
-            "source": self.name,
-            "digest": digest,
-            # Named here, a text that is too long to keep is refused rather than only embedded.
-            "text": document.text,
+    def added_by_hand(self, path: str) -> dict[str, Any]:
+        ids = [self._id(path)]
+        for old in self._client.get_many(self._collection, ids, consistency_level="strong"):
+            written = {*fields.BASIC, "sync", *_state(old.metadata).get("fields", ())}
+            return {name: value for name, value in old.metadata.items() if name not in written}
+        return {}
+
+    def records(
+        self, path: str, file: File, document: Document, origin: str, kept: dict[str, Any]
+    ) -> list[Upsert]:
+        described = fields.described(path, file.modified, document)
+        texts = list(fields.parts(document))
+        state = {
+            "names": fields.names(path, described["title"]),
+            "fields": sorted(described.keys() - kept.keys() - {*fields.BASIC, "sync"}),
+            "reader": file.reader,
+            "origin": origin,
+            "parts": len(texts),
         }
-        return Upsert(self._id(path), text=document.text, metadata=metadata)
+        shared = described | kept | {"path": path, "source": self.name, "digest": file.digest}
+        # Named in the metadata, a text too long to keep is refused rather than only embedded.
+        return [
+            Upsert(
+                self._id(path, part),
+                text=text,
+                metadata=shared | {"sync": state | {"part": part}, "text": text},
+            )
+            for part, text in enumerate(texts, 1)
+        ]
 
     def with_vectors_of(self, path: str, record: Upsert) -> Upsert:
         """Spares a renamed or copied file its embedding."""
         # A switch of models between this read and the write would make them foreign vectors.
         if not self._client.get_collection(self._collection).raw.get("standby_embedding"):
-            ids = [self._id(path)]
+            ids = [self._id(path, record.metadata["sync"]["part"])]
             for old in self._client.get_many(self._collection, ids, consistency_level="strong"):
                 if old.passages and old.metadata.get("text") == record.text:
                     return replace(record, vector=old.vector, passages=old.passages)
@@ -98,6 +161,12 @@ class Source:
                 # Its vectors may exceed a request.
                 return self.write([replace(records[0], vector=None, passages=None)])
             if len(records) == 1:
+                metadata = dict(records[0].metadata)
+                name = (error.field or "").partition("metadata.")[2].partition(".")[0]
+                if name in metadata and name in metadata["sync"]["fields"]:
+                    warn(f"{records[0].id} is stored without its field {name}: {error.message}")
+                    del metadata[name]
+                    return self.write([replace(records[0], metadata=metadata)])
                 reason = f"the server refuses it: {error.message}"
                 if error.code == "limit_exceeded":
                     reason += "; split the file, or raise the server's limits of text and metadata"
@@ -113,5 +182,10 @@ class Source:
             )
         return {}
 
-    def remove(self, paths: list[str]) -> None:
-        self._client.delete_many(self._collection, ids=map(self._id, paths))
+    def remove(self, ids: list[str]) -> None:
+        if ids:
+            self._client.delete_many(self._collection, ids=ids)
+
+
+def _state(metadata: dict[str, Any]) -> dict[str, Any]:
+    return state if isinstance(state := metadata.get("sync"), dict) else {}

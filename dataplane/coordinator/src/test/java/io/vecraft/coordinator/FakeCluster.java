@@ -115,7 +115,12 @@ public final class FakeCluster {
     long stamp = Stamp.atLeast(acknowledged(), Partitions.SYSTEM);
     adopted.accumulateAndGet(stamp, Math::max);
     Record.Builder record = Record.newBuilder().setStamp(stamp).setOffset(++systemOffset);
-    record.addOperationsBuilder().getEraseBuilder().setId(id).addIds(id).setCollectionId(catalog.requireCollection(name).getId());
+    record
+        .addOperationsBuilder()
+        .getEraseBuilder()
+        .setId(id)
+        .addIds(id)
+        .setCollectionId(catalog.requireCollection(name).getId());
     catalog = catalog.apply(record.build());
     return stamp;
   }

@@ -38,6 +38,14 @@ final class ReadTools {
       if (hit.has("passages") && !call.has("fields")) {
         showTextOnce((ObjectNode) hit);
       }
+      RawValue.of(hit.path("metadata"))
+          .filter(metadata ->
+              !call.has("fields") && metadata.textAt(List.of("sync", "reader")).isPresent())
+          .ifPresent(metadata ->
+              ((ObjectNode) hit)
+                  .putPOJO(
+                      "metadata",
+                      metadata.without("digest").without("sync").without("text_format")));
     }
     found.set("as_of", moment(found));
     found.retain(RESULTS, "matches", "corrections", "facets", "as_of", "warnings");
@@ -50,7 +58,10 @@ final class ReadTools {
     String best = RawValue.tree(hit.get("passages")).path(0).path("text").asText().strip();
     RawValue.of(hit.path("metadata"))
         .ifPresent(metadata -> {
-          if (metadata.textAt(List.of("text")).orElse("").strip().equals(best)) {
+          JsonNode place = RawValue.tree(hit.get("passages")).path(0);
+          if (!place.has("page")
+              && !place.has("heading")
+              && metadata.textAt(List.of("text")).orElse("").strip().equals(best)) {
             hit.remove("passages");
           } else {
             hit.putPOJO("metadata", metadata.without("text"));

@@ -25,7 +25,7 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
       Place place,
       TreeState tree) {
     int asked = place.atMost(request.getPassages(), QueryLimits.HIT_PASSAGES_MAX, "passages");
-    if (!collection.getEmbeddingColumn().getPassages()) {
+    if (!TextFields.hasPassages(collection)) {
       if (asked > 0) {
         tree.warn(
             Warning.NO_PASSAGES,
@@ -36,7 +36,9 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
       return Optional.empty();
     }
     Optional<QueryVector> vector =
-        tree.vectors().stream().filter(one -> one.scoresBy(NamedVectors.DEFAULT)).findFirst();
+        tree.vectors().stream()
+            .filter(one -> collection.hasEmbeddingColumn() && one.scoresBy(NamedVectors.DEFAULT))
+            .findFirst();
     int limit = request.hasPassages() || (vector.isEmpty() && texts.isEmpty()) ? asked : 1;
     var choice =
         PassageChoice.newBuilder()

@@ -9,6 +9,7 @@ import io.vecraft.coordinator.ServedRecords;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.Projection;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryPage;
@@ -87,7 +88,7 @@ final class PageHits {
     }
     this.collection = collection;
     this.passages =
-        request.hasPassages() || collection.hasEmbeddingColumn()
+        request.hasPassages() || TextFields.hasPassages(collection)
             ? HitPassages.of(request, texts(), collection, place.at("passages"), tree)
             : Optional.empty();
   }

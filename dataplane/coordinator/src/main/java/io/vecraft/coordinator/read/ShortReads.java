@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.coordinator.query.QueryLimits;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryNode;
 import io.vecraft.proto.query.QueryTree;
@@ -37,6 +38,7 @@ final class ShortReads {
     // The filter of a role may make a search scan, as that of a request may.
     if (plan.isRemote()
         || plan.collection().getDefinition().hasEmbeddingColumn()
+        || TextFields.hasPassages(plan.collection().getDefinition())
         || query.trees().size() != 1
         || query.options().aliases().filterIn(plan.collection()).isPresent()) {
       return false;

@@ -135,7 +135,12 @@ final class CollectionWriter {
       throw new VecraftException(
           ErrorCode.COLLECTION_EXISTS,
           "collection %s exists with another definition: it differs in %s"
-              .formatted(wanted.getName(), String.join(", ", differences)),
+                  .formatted(wanted.getName(), String.join(", ", differences))
+              + (!present.getEmbeddingJson().isEmpty()
+                      && !wanted.getEmbeddingJson().isEmpty()
+                      && differences.stream().anyMatch(one -> one.startsWith("embedding"))
+                  ? "; to change the model, set standby_embedding (prepare_embedding in Python)"
+                  : ""),
           "name");
     }
     return new Created(state, false, Math.max(state.getSchemaStamp(), open(context, state)));

@@ -16,6 +16,9 @@ public final class QueryWords {
   /** The automaton of a word's typos grows with its length. */
   private static final int PLAIN_LETTERS_MAX = 64;
 
+  /** A capitalised word up to this length is taken for a name, such as Rust or Slack. */
+  private static final int NAME_LETTERS_MAX = 5;
+
   /**
    * A word that may be corrected.
    *
@@ -149,7 +152,10 @@ public final class QueryWords {
         && letters >= PLAIN_LETTERS_MIN
         && letters <= PLAIN_LETTERS_MAX
         && hasOnlyLetters(word.spelling())
-        && typed.codePoints().skip(1).noneMatch(Character::isUpperCase);
+        && typed
+            .codePoints()
+            .skip(letters > NAME_LETTERS_MAX ? 1 : 0)
+            .noneMatch(Character::isUpperCase);
   }
 
   /** Only scripts with spaces have such letters. */

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.edge.embedding.HashingEmbedder;
-import io.vecraft.edge.embedding.PassageSplitter;
+import io.vecraft.storage.read.PassageSplitter;
 import java.util.List;
 import java.util.Optional;
 

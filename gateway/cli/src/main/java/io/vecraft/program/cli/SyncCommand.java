@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.python.SyncPython;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.rest.RestClient;
@@ -11,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,11 +26,12 @@ import picocli.CommandLine.Parameters;
     name = "sync",
     sortOptions = false,
     description =
-        "Index the PDF, Word, HTML, Markdown, text and code files of a folder; later runs write only what has changed.")
+        "Index the PDF and office files, mail, HTML and text of a folder; later runs write only what has changed.")
 final class SyncCommand extends RecordsCommand {
   @Parameters(
       paramLabel = "FOLDER",
-      description = "Its hidden files, and those in a .gitignore, are left out.")
+      description =
+          "Or one file. Hidden and generated files, and those that git ignores, are left out.")
   Path folder = Path.of("");
 
   @Option(
@@ -60,6 +64,19 @@ final class SyncCommand extends RecordsCommand {
   List<String> exclude = new ArrayList<>();
 
   @Option(
+      names = "--include",
+      paramLabel = "GLOB",
+      description = "Read these files although they are generated or ignored; may be repeated.")
+  List<String> include = new ArrayList<>();
+
+  @Option(
+      names = "--reader",
+      paramLabel = "SUFFIX=COMMAND",
+      description =
+          "A command that prints the text of such files; the word {} stands for the file.")
+  Map<String, String> readers = new LinkedHashMap<>();
+
+  @Option(
       names = "--encoding",
       paramLabel = "NAME",
       description = "Of text files that are not Unicode, such as cp1251.")
@@ -78,8 +95,8 @@ final class SyncCommand extends RecordsCommand {
 
   @Override
   protected int run(RestClient api, Output out) throws IOException, InterruptedException {
-    if (folder.toString().isEmpty() || !Files.isDirectory(folder)) {
-      throw new UsageException("'" + folder + "' is not a folder");
+    if (folder.toString().isEmpty() || !Files.exists(folder)) {
+      throw new UsageException("'" + folder + "' is not a folder or a file");
     }
     var target = new ImportTarget(api, collection);
     SyncPython python = SyncPython.find(commandLine().getErr());
@@ -101,6 +118,8 @@ final class SyncCommand extends RecordsCommand {
             .put("force", force)
             .put("json", connection.json);
     exclude.forEach(options.putArray("exclude")::add);
+    include.forEach(options.putArray("include")::add);
+    readers.forEach(options.putObject("readers")::put);
     return python.sync(options.set("connection", connection.forPython()));
   }
 

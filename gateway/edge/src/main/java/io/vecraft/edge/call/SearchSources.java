@@ -60,8 +60,11 @@ enum SearchSources {
           search.synonyms.filter(s -> s.getRulesCount() > 0).isPresent(), "synonyms");
     }
     // A right word that no record has gets corrected too, and a fusion would rank that guess first.
+    // So a hybrid search corrects only in a folder of documents, whose queries people type.
     search.typosByDefault =
-        (sources == TEXT || sources == TEXT_WITH_DISTANCE)
+        (sources == TEXT
+                || sources == TEXT_WITH_DISTANCE
+                || (sources == HYBRID && once.get().containsTextFields(TextFields.FILE_NAMES)))
             && once.get().getTextFieldsMap().values().stream().allMatch(TextField::getSpellings);
     return sources;
   }

@@ -6,6 +6,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
+import io.vecraft.storage.read.PassageSplitter;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
 import java.util.HashMap;

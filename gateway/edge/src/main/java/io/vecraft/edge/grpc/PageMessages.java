@@ -97,6 +97,7 @@ final class PageMessages {
   private static HitPassage.Builder passage(FoundPassage found) {
     var passage =
         HitPassage.newBuilder()
+            .setHeading(found.getHeading())
             .setText(found.getText())
             .setStart(found.getStart())
             .setEnd(found.getEnd())

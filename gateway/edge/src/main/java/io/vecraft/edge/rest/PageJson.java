@@ -225,6 +225,9 @@ final class PageJson {
     for (FoundPassage passage : record.getPassagesList()) {
       out.object().text("text", passage.getText()).number("start", passage.getStart());
       out.number("end", passage.getEnd()).number("line", passage.getLine());
+      if (!passage.getHeading().isEmpty()) {
+        out.text("heading", passage.getHeading());
+      }
       if (passage.getPage() > 0) {
         out.number("page", passage.getPage());
       }

@@ -1,6 +1,5 @@
 package io.vecraft.edge.embedding;
 
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,18 +167,20 @@ class EmbeddingProvidersTest {
   @Test
   void givesUpAfterTheLastTry() {
     answers.addAll(List.of(503, 503, 503, vectors("[1,2]")));
-    assertThat(failure(settings(""), "a").reason()).contains("answered 503"); assertThat(requests).hasSize(3);
+    assertThat(failure(settings(""), "a").reason()).contains("answered 503");
+    assertThat(requests).hasSize(3);
   }
 
   @Test
   void doesNotRepeatWhatWasRefusedNorFollowRedirects() {
     for (int status : new int[] {400, 401, 404, 422}) {
       // After 400 and 422, a harmless text is tried.
- answers.addAll(Collections.nCopies(status == 400 || status == 422 ? 2 : 1, status));
+      answers.addAll(Collections.nCopies(status == 400 || status == 422 ? 2 : 1, status));
       assertThat(refusal("a").reason()).contains("HTTP status " + status);
     }
     answers.add(302);
-    assertThat(failure(settings(""), "a").reason()).contains("answered 302"); assertThat(requests).hasSize(7);
+    assertThat(failure(settings(""), "a").reason()).contains("answered 302");
+    assertThat(requests).hasSize(7);
   }
 
   private VecraftException refusal(String... texts) {
@@ -207,7 +209,13 @@ class EmbeddingProvidersTest {
 
   @Test
   void theTextThatIsRefusedIsNamedWithTheReasonOfTheService() {
-    answers.addAll(List.of(422, vectors("[1,2]"), 422, vectors("[1,2]"), new Refusal(422, "{\"error\":{\"message\":\"too many\\n tokens\"}}")));
+    answers.addAll(
+        List.of(
+            422,
+            vectors("[1,2]"),
+            422,
+            vectors("[1,2]"),
+            new Refusal(422, "{\"error\":{\"message\":\"too many\\n tokens\"}}")));
     VecraftException error = refusal("a", "b");
     assertThat(error.reason()).contains("text 2 of 2").endsWith(": too many tokens");
     assertThat(error.field()).contains("text");

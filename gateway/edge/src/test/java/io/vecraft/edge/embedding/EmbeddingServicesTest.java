@@ -1,8 +1,5 @@
 package io.vecraft.edge.embedding;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -30,6 +27,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Texts are embedded with the default settings, whatever limits the service has. */
 class EmbeddingServicesTest {
@@ -179,15 +179,22 @@ class EmbeddingServicesTest {
     refusalStatus = status;
     EmbeddingProvider provider = provider();
     for (String refused : List.of("odd", "")) {
-      refusal = texts -> Optional.of("{\"error\":\"no tokens are left\"}").filter(_ -> texts.toString().contains(refused));
-      var error = catchThrowableOfType(VecraftException.class, () -> embed(provider, List.of("a", "odd")));
+      refusal =
+          texts ->
+              Optional.of("{\"error\":\"no tokens are left\"}")
+                  .filter(_ -> texts.toString().contains(refused));
+      var error =
+          catchThrowableOfType(VecraftException.class, () -> embed(provider, List.of("a", "odd")));
       assertThat(error.field().equals(Optional.of("text"))).isEqualTo(!refused.isEmpty());
       assertThat(error.code().httpStatus()).isEqualTo(status == 400 ? 400 : 503);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"429, Request too large for the model on tokens per min", "500, input (900 tokens) is too large to process"})
+  @CsvSource({
+    "429, Request too large for the model on tokens per min",
+    "500, input (900 tokens) is too large to process"
+  })
   void aBatchThatIsTooLargeIsDividedUntilTheCauseHasEnded(int status, String message) {
     refusalStatus = status;
     refusal = texts -> Optional.of("{\"error\":\"" + message + "\"}").filter(_ -> texts.size() > 1);

@@ -3,6 +3,7 @@ package io.vecraft.edge.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.storage.read.PassageSplitter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -78,8 +78,8 @@ final class ChangeStream implements AutoCloseable {
     Sql sql = senders.connect();
     try {
       slot.advance(sql, stored);
- // The driver would take an idle stream for a broken one.
- sql.connection().setNetworkTimeout(Runnable::run, 0);
+      // The driver would take an idle stream for a broken one.
+      sql.connection().setNetworkTimeout(Runnable::run, 0);
       PGReplicationStream stream =
           sql.connection()
               .unwrap(PGConnection.class)

@@ -190,7 +190,7 @@ class ModelChangeTest {
                   .isEqualTo(wanted.put("id", id).toString()));
       assertThat(server.read(name, "bare").path("vector")).isEmpty();
       assertThat(server.read(name, "mute").path("passages")).isEmpty();
-      assertThat(server.read(name, "mute").path("vector").isEmpty()).isEqualTo(switched);
+      assertThat(server.read(name, "mute").path("vector")).isEmpty();
     }
   }
 
@@ -218,8 +218,13 @@ class ModelChangeTest {
 
     server.send("POST", "refused/vectors/delete", "{'ids':['b']}", "X-Tenant: t");
     exchange("refused");
+    int embedded = server.service.embedded.size();
     exchange("refused");
-    assertThat(server.service.embedded).containsExactly("test", "fine", "good");
+    // After each refusal, the probe shows that the service takes other texts.
+    assertThat(server.service.embedded)
+        .filteredOn(text -> !text.equals("test"))
+        .containsExactly("fine", "good");
+    assertThat(server.service.embedded).hasSize(embedded);
   }
 
   @ParameterizedTest

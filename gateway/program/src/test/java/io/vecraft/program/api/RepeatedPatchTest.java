@@ -57,21 +57,21 @@ class RepeatedPatchTest {
       quoteCharacter = '"',
       textBlock =
           """
-          'text':'old'               | 'metadata':{'text':'new'}    | ""              | ""
-          'text':'old'               | 'remove':['text']            | vector_mismatch | no_vector
-          'text':'old'               | 'metadata':{},'replace':true | vector_mismatch | no_vector
-          'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'text':'new'}    | vector_mismatch | vector_mismatch
-          'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'text':null}     | vector_mismatch | vector_mismatch
-          'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'other':1}       | ""              | ""
-          'vectors':{}               | 'metadata':{'text':'new'}    | no_vector       | no_vector
-          'vectors':{}               | 'remove':['text']            | ""              | no_vector
-          'text':'old' | 'metadata':{'text':'new'},'vector':[1,2,3,4,5,6,7,8] | ""    | ""
-          'text':'old' | 'remove':['text'],'vector':[1,2,3,4,5,6,7,8]         | ""    | ""
+          'text':'old'               | 'metadata':{'text':'new'}    | ""
+          'text':'old'               | 'remove':['text']            | no_vector
+          'text':'old'               | 'metadata':{},'replace':true | no_vector
+          'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'text':'new'}    | vector_mismatch
+          'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'text':null}     | vector_mismatch
+          'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'other':1}       | ""
+          'vectors':{}               | 'metadata':{'text':'new'}    | no_vector
+          'vectors':{}               | 'remove':['text']            | no_vector
+          'text':'old' | 'metadata':{'text':'new'},'vector':[1,2,3,4,5,6,7,8] | ""
+          'text':'old' | 'remove':['text'],'vector':[1,2,3,4,5,6,7,8]         | ""
           """)
-  void bothAnswersHaveTheWarning(String record, String change, String ofWhole, String ofSplit) {
+  void bothAnswersHaveTheWarning(String record, String change, String warning) {
     for (boolean conditional : List.of(false, true)) {
-      assertThat(repeatedWarning("whole", record, change, conditional)).isEqualTo(ofWhole);
-      assertThat(repeatedWarning("split", record, change, conditional)).isEqualTo(ofSplit);
+      assertThat(repeatedWarning("whole", record, change, conditional)).isEqualTo(warning);
+      assertThat(repeatedWarning("split", record, change, conditional)).isEqualTo(warning);
     }
   }
 

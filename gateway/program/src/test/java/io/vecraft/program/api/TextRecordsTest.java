@@ -9,6 +9,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.protobuf.StatusProto;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.proto.api.PatchRequest;
@@ -354,7 +355,8 @@ class TextRecordsTest {
     var request = UpsertRequest.newBuilder().setCollection("notes");
     request.addRecordsBuilder().setId("short").addVector(1);
     assertThatThrownBy(() -> RecordServiceGrpc.newBlockingStub(channel).upsert(request.build()))
-        .hasMessageContaining("records[0].vector");
+        .satisfies(error ->
+            assertThat(StatusProto.fromThrowable(error).toString()).contains("records[0].vector"));
     channel.shutdownNow();
   }
 }

@@ -6,9 +6,11 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.vecraft.common.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,8 @@ final class MockHub implements AutoCloseable {
   /** The status with which a proxy answers for a path in place of the hub; 0 lets it pass. */
   volatile ToIntFunction<String> proxy = _ -> 0;
 
+  volatile Deadline limitedUntil = Deadline.afterMillis(0);
+
   private final HttpServer hub = listen();
   private final HttpServer storage = listen();
 
@@ -75,11 +79,15 @@ final class MockHub implements AutoCloseable {
               x.getRequestHeaders().getFirst("Authorization"),
               x.getRequestHeaders().getFirst("Range"));
       requests.add(request);
-      Matcher file = FILE.matcher(x.getRequestURI().getPath());
+      Matcher file =
+          FILE.matcher(URI.create(request.uri.replace("refs%2Fpr%2F4", "main")).getPath());
       byte[] bytes =
           file.matches() ? models.getOrDefault(file.group(1), Map.of()).get(file.group(3)) : null;
       if (request.toStorage) {
         store(x, bytes, request.range);
+      } else if (!limitedUntil.passed()) {
+        x.getResponseHeaders().set("Retry-After", "2");
+        x.sendResponseHeaders(429, -1);
       } else if (proxy.applyAsInt(request.uri) != 0) {
         x.getResponseHeaders().set("Content-Type", "text/html");
         x.sendResponseHeaders(proxy.applyAsInt(request.uri), -1);
@@ -110,7 +118,7 @@ final class MockHub implements AutoCloseable {
       headers.set("X-Linked-Size", "" + bytes.length);
       headers.set(
           "Location",
-          "http://127.0.0.1:" + storage.getAddress().getPort() + x.getRequestURI().getPath());
+          "http://127.0.0.1:" + storage.getAddress().getPort() + x.getRequestURI().getRawPath());
       x.sendResponseHeaders(302, -1);
       return;
     }

@@ -381,4 +381,12 @@ class ModelDownloadTest {
     tiny.with("config_sentence_transformers.json", "{\"prompts\": {\"query\": \"query \"}}");
     assertThat(create("").json()).contains("\"query \"");
   }
+
+  @Test
+  void aPullRequestIsDownloadedAfterThePauseThatTheHubAsksFor() {
+    hub.limitedUntil = Deadline.afterMillis(1_900);
+    assertThat(download(NAME + "@refs/pr/4").resolve("onnx/model.onnx"))
+        .hasBinaryContent(weights());
+    assertThat(home.resolve("hub/models--maker--tiny/refs/refs/pr/4")).hasContent(MockHub.COMMIT);
+  }
 }

@@ -158,7 +158,8 @@ class StandaloneTest {
       assertThat(post(server, "/v1/collections/c/vectors", record).statusCode()).isEqualTo(200);
     }
     // The loss is recorded: it need not be accepted again.
-    try (var server = Standalone.start(config().build())) { assertThat(send(server, "/readyz", b -> {}).statusCode()).isEqualTo(200);
+    try (var server = Standalone.start(config().build())) {
+      assertThat(send(server, "/readyz", b -> {}).statusCode()).isEqualTo(200);
       // Strong: an eventual read may still be ahead of the replay that follows a start.
       var record =
           send(

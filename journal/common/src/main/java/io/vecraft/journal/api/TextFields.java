@@ -15,6 +15,12 @@ public final class TextFields {
 
   public static final String BY_WORDS = "text";
 
+  /** The text field that the sync of a folder adds. */
+  public static final String FILE_NAMES = "sync.names";
+
+  /** With this annotation set to {@code true}, a collection without an embedding has passages. */
+  public static final String PASSAGES = "vecraft.passages";
+
   private static final Pattern LOCAL_MODEL = Pattern.compile("\"provider\"\\s*:\\s*\"onnx\"");
 
   private TextFields() {}
@@ -51,5 +57,12 @@ public final class TextFields {
 
   static boolean hasLocalModel(CollectionDefinition definition) {
     return LOCAL_MODEL.matcher(definition.getEmbeddingJson()).find();
+  }
+
+  /** Whether hits show the passages of their texts. */
+  public static boolean hasPassages(CollectionDefinition definition) {
+    return definition.getEmbeddingColumn().getPassages()
+        || (definition.getEmbeddingJson().isEmpty()
+            && definition.getAnnotationsOrDefault(PASSAGES, "").equals("true"));
   }
 }

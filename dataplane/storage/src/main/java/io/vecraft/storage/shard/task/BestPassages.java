@@ -12,10 +12,12 @@ import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.storage.FoundPassage;
 import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.proto.storage.VectorQuery;
+import io.vecraft.storage.read.PassageSplitter;
 import io.vecraft.storage.read.PassageTexts;
 import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.VectorColumn;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -28,16 +30,19 @@ import java.util.stream.IntStream;
  */
 final class BestPassages {
   private static final FieldPath TEXT = FieldPath.parse(TextFields.DEFAULT);
+  private static final FieldPath FORMAT = FieldPath.parse("text_format");
+  private static final PassageSplitter WITHOUT_MODEL =
+      new PassageSplitter(text -> Math.ceilDiv(text.length(), 4), 256, 256);
 
   private final ShardState state;
-  private final PassageValues column;
+  private final Optional<PassageValues> column;
   private final int limit;
   private final Optional<PassageSearch> byVector;
   private final Optional<PassageWords> byWords;
   private final Deadline deadline;
 
   private BestPassages(
-      ShardState state, PassageValues column, PassageChoice choice, Deadline deadline) {
+      ShardState state, Optional<PassageValues> column, PassageChoice choice, Deadline deadline) {
     this.state = state;
     this.column = column;
     this.limit = choice.getLimit();
@@ -48,7 +53,7 @@ final class BestPassages {
             : Optional.of(
                 new PassageSearch(
                     state,
-                    column,
+                    column.orElseThrow(),
                     VectorQuery.newBuilder().setVector(choice.getVector()).build(),
                     deadline));
     TextField field = choice.getAnalysis();
@@ -62,23 +67,30 @@ final class BestPassages {
                     choice.getGroupsList().stream().map(TextTasks::group).toList()));
   }
 
-  /** Empty if the shard has no such column. */
+  /** Empty if the shard lacks the column that the choice names. */
   static Optional<BestPassages> of(ShardState state, PassageChoice choice, Deadline deadline) {
+    if (choice.getVector().getName().isEmpty()) {
+      return Optional.of(new BestPassages(state, Optional.empty(), choice, deadline));
+    }
     return state
         .named()
         .find(choice.getVector().getName())
         .map(VectorColumn::values)
         .filter(PassageValues.class::isInstance)
-        .map(column -> new BestPassages(state, (PassageValues) column, choice, deadline));
+        .map(column ->
+            new BestPassages(state, Optional.of((PassageValues) column), choice, deadline));
   }
 
   /** The best first; none if the record's vectors are not those of its text. */
   List<FoundPassage> in(int row) {
     deadline.check("choosing passages");
-    List<PassageVector> spans = column.spans(column.vectors().ordinal(row));
-    String text =
-        String.join(
-            "", FieldTexts.of(state.payloads().metadata(state.rows().payload(row)), TEXT).texts());
+    byte[] metadata = state.payloads().metadata(state.rows().payload(row));
+    String text = String.join("", FieldTexts.of(metadata, TEXT).texts());
+    boolean isMarkdown = FieldTexts.of(metadata, FORMAT).texts().contains("markdown");
+    List<PassageVector> spans =
+        column
+            .map(values -> values.spans(values.vectors().ordinal(row)))
+            .orElseGet(() -> split(text));
     List<String> parts = PassageTexts.of(text, spans);
     if (parts.isEmpty()) {
       return List.of();
@@ -92,10 +104,14 @@ final class BestPassages {
         .sorted(Comparator.comparingDouble(i -> -sums[i]))
         .limit(limit)
         .map(i -> {
-          FoundPassage.Builder found = located(text, spans.get(i)).setText(parts.get(i));
+          FoundPassage.Builder found =
+              FoundPassage.newBuilder()
+                  .setStart(spans.get(i).getStart())
+                  .setEnd(spans.get(i).getEnd())
+                  .setText(parts.get(i));
           similarities.ifPresent(scores -> found.setScore(scores[i]));
           byWords.ifPresent(words -> found.addAllRanges(words.ranges(parts.get(i))));
-          return found.build();
+          return PassagePlace.added(found, text, isMarkdown);
         })
         .toList();
   }
@@ -108,19 +124,16 @@ final class BestPassages {
     }
   }
 
-  private static FoundPassage.Builder located(String text, PassageVector span) {
-    int start = text.offsetByCodePoints(0, span.getStart());
-    int line = 1;
-    int page = text.indexOf('\f') < 0 ? 0 : 1;
-    for (int i = 0; i < start; i++) {
-      char c = text.charAt(i);
-      line += c == '\n' || (c == '\r' && text.charAt(i + 1) != '\n') ? 1 : 0;
-      page += c == '\f' ? 1 : 0;
+  private List<PassageVector> split(String text) {
+    var spans = new ArrayList<PassageVector>();
+    int units = 0;
+    int end = 0;
+    for (PassageSplitter.Span span : WITHOUT_MODEL.split(text, deadline)) {
+      int start = end + text.codePointCount(units, span.start());
+      end = start + text.codePointCount(span.start(), span.end());
+      units = span.end();
+      spans.add(PassageVector.newBuilder().setStart(start).setEnd(end).build());
     }
-    return FoundPassage.newBuilder()
-        .setStart(span.getStart())
-        .setEnd(span.getEnd())
-        .setLine(line)
-        .setPage(page);
+    return spans;
   }
 }

@@ -2,10 +2,12 @@ package io.vecraft.program.cli.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.mcp.EndpointOptions;
 import io.vecraft.program.cli.arguments.TypedText;
 import io.vecraft.program.cli.connection.Connection;
 import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.python.SyncPython;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
@@ -15,6 +17,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,12 @@ public final class McpCommand implements Callable<Integer> {
               + " address of a server. Default: --endpoint.")
   Optional<String> database = Optional.empty();
 
+  @Option(
+      names = "--files",
+      paramLabel = "FOLDER",
+      description = "A folder of documents to search by words. It is followed, and never written.")
+  Optional<String> files = Optional.empty();
+
   @Option(names = "--read-only", description = "Offer only the tools that read.")
   boolean readOnly;
 
@@ -64,26 +74,45 @@ public final class McpCommand implements Callable<Integer> {
   /** Of the folder's server, which has another address after each start. */
   private @Nullable RestClient client;
 
+  private Optional<FollowedFolder> followed = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     check();
-    if (database.isEmpty() || database.get().contains("://")) {
+    if (files.isPresent()) {
+      followed =
+          Optional.of(
+              new FollowedFolder(path(files.get()), SyncPython.find(spec.commandLine().getErr())));
+    } else if (database.isEmpty() || database.get().contains("://")) {
       try (RestClient api = database.map(this::openAddress).orElseGet(connection::open)) {
         serve(request -> send(api, request));
       }
       return ExitCodes.OK;
     }
     Path launcher = Path.of(System.getProperty("vecraft.launcher", "vecraft")).toAbsolutePath();
-    try (var folder = new FolderServer(launcher, folder(database.get()))) {
+    try (var folder =
+        new FolderServer(
+            launcher,
+            followed.isPresent() ? followed.get().database(home()) : folder(database.get()))) {
       var unused = clientOf(folder);
-      serve(request -> send(clientOf(folder), request));
+      StdioBridge.Server server = request -> send(clientOf(folder), request);
+      serve(followed.isPresent() ? request -> followed.get().answer(request, server) : server);
     } finally {
+      followed.ifPresent(FollowedFolder::close);
       Optional.ofNullable(client).ifPresent(RestClient::close);
     }
     return ExitCodes.OK;
   }
 
   private void check() {
+    if (files.isPresent()
+        && (database.isPresent() || tenant.isPresent() || connection.isTyped("--endpoint"))) {
+      throw new UsageException(
+          "--files has a database of its own; to fill another one, use vecraft sync");
+    }
+    if (files.filter(name -> name.isBlank() || !Files.isDirectory(path(name))).isPresent()) {
+      throw new UsageException("'" + files.get() + "' is not a folder");
+    }
     if (charsMax < EndpointOptions.CHARS_MIN || charsMax > EndpointOptions.CHARS_MAX) {
       throw new UsageException(
           "--max-chars %d is not in %d..%d"
@@ -110,10 +139,31 @@ public final class McpCommand implements Callable<Integer> {
   }
 
   /** A desktop program starts its servers without a shell, which would expand the tilde. */
+  private static Path path(String name) {
+    return TypedText.path(name.startsWith("~/") ? home() + name.substring(1) : name);
+  }
+
+  private static String home() {
+    return Optional.ofNullable(System.getenv("HOME")).orElse(System.getProperty("user.home"));
+  }
+
+  /** Whether it has files of others, and no database. */
+  private static boolean hasDocuments(Path folder) {
+    List<String> names = List.of(Objects.requireNonNullElse(folder.toFile().list(), new String[0]));
+    boolean isDatabase =
+        names.contains("endpoint.lock")
+            || ClusterIdentity.read(folder.resolve("journal")).isPresent();
+    return !isDatabase
+        && names.stream().anyMatch(name -> !name.matches("\\..*|lost\\+found|models\\.txt.*"));
+  }
+
   private Path folder(String name) {
-    String home =
-        Optional.ofNullable(System.getenv("HOME")).orElse(System.getProperty("user.home"));
-    Path folder = TypedText.path(name.startsWith("~/") ? home + name.substring(1) : name);
+    Path folder = path(name);
+    if (hasDocuments(folder)) {
+      throw new UsageException(
+          "%s has files, and no database. To search them, run: vecraft mcp --files %s"
+              .formatted(folder, name));
+    }
     if (readOnly && !Files.isDirectory(folder.resolve("journal"))) {
       throw new UsageException(
           folder.toAbsolutePath() + " has no database, and --read-only creates none");
@@ -127,6 +177,9 @@ public final class McpCommand implements Callable<Integer> {
     if (client == null || !client.endpoint().equals(endpoint)) {
       Optional.ofNullable(client).ifPresent(RestClient::close);
       client = connection.at(endpoint).openWithOwnKey(folder.key());
+      if (followed.isPresent()) {
+        followed.get().into(client, folder.key().orElse(""));
+      }
     }
     return client;
   }
@@ -137,7 +190,7 @@ public final class McpCommand implements Callable<Integer> {
   }
 
   private JsonNode send(RestClient api, byte[] request) throws IOException {
-    String path = new EndpointOptions(readOnly, charsMax, true).path();
+    String path = new EndpointOptions(readOnly || files.isPresent(), charsMax, true).path();
     try {
       return api.ofTenant(tenant).send(RestClient.Call.of("POST", path).bytes(request)).body();
     } catch (ApiException e) {

@@ -32,7 +32,11 @@ public final class PageText {
             passage.path("text").asText().strip().equals(metadata.path("text").asText().strip());
         if (!isWhole || metadata.has("path")) {
           String place =
-              passage.has("page") ? ", page " + passage.get("page") : ":" + passage.path("line");
+              passage.has("page")
+                  ? ", page " + passage.get("page")
+                  : passage.has("heading")
+                      ? ", " + TerminalText.flat(passage.get("heading").asText())
+                      : ":" + passage.path("line");
           lines.add(TerminalText.flat(hit.path("id").asText() + place));
           lines.add("    " + TerminalText.flat(marked(passage)));
         }

@@ -85,6 +85,9 @@ public final class ResultTable {
     Set<String> names = new LinkedHashSet<>();
     for (JsonNode result : results) {
       result.path("metadata").fieldNames().forEachRemaining(names::add);
+      if (result.at("/metadata/sync").has("reader")) {
+        names.removeAll(List.of("digest", "sync", "text_format"));
+      }
     }
     return names.stream().sorted(Comparator.comparingInt(ResultTable::rank)).toList();
   }

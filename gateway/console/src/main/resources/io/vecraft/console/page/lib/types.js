@@ -5,7 +5,7 @@
  * @typedef {{code: string, message: string, field?: string, count?: number, reason?: string}} Warning
  * @typedef {number[] | number[][] | {indices: number[], values: number[]}} Vector
  * @typedef {{text: string, ranges: number[][], start: number, element?: number}} Passage
- * @typedef {Passage & {end: number, line: number, page?: number}} HitPassage
+ * @typedef {Passage & {end: number, line: number, page?: number, heading?: string}} HitPassage
  * @typedef {{values: {value: unknown, count: number}[], scope: string, exact: boolean}} Facet
  *
  * @typedef {object} Hit a record in an answer

@@ -19,8 +19,8 @@ export function hasPassages({ passages = [], metadata }) {
 }
 
 /** @param {HitPassage} passage */
-function placeOf({ page, line }) {
-  return page ? `Page ${count(page)}` : `Line ${count(line)}`;
+function placeOf({ page, line, heading }) {
+  return heading ?? (page ? `Page ${count(page)}` : `Line ${count(line)}`);
 }
 
 /** @param {{scope: import("../../components/scope.js").Scope, hit: Hit}} props */

@@ -1,4 +1,4 @@
-package io.vecraft.edge.embedding;
+package io.vecraft.storage.read;
 
 import com.google.common.hash.Hashing;
 import io.vecraft.common.Deadline;
@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * @param wholeTokens the most of a text that is not split
  */
 public record PassageSplitter(ToIntFunction<String> counter, int tokens, int wholeTokens) {
-  static final int REVISION = 1;
+  public static final int REVISION = 1;
 
   /** Leaves every text whole. */
   public static final PassageSplitter NONE =

@@ -1,4 +1,4 @@
-package io.vecraft.program.cli;
+package io.vecraft.program.cli.python;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A Python with the package vecraft and its libraries for files. */
-record SyncPython(String program) {
+public record SyncPython(String program) {
   /** Python would import modules from the current folder, which may be the one with the files. */
   private static final String PRELUDE = "import sys; sys.path = [p for p in sys.path if p]; ";
 
@@ -20,7 +20,7 @@ record SyncPython(String program) {
    * That of VECRAFT_PYTHON, which the wheel's command sets; else one that a checkout installs for
    * itself; else python3.
    */
-  static SyncPython find(PrintWriter notes) throws IOException, InterruptedException {
+  public static SyncPython find(PrintWriter notes) throws IOException, InterruptedException {
     Optional<String> named =
         Optional.ofNullable(System.getenv("VECRAFT_PYTHON")).filter(name -> !name.isBlank());
     Path sources = Path.of(System.getProperty("vecraft.home", ""), "gateway/package/python");
@@ -79,18 +79,24 @@ record SyncPython(String program) {
     }
   }
 
-  /** Returns the exit code; {@code _sync/command.py} describes the input. */
-  int sync(JsonNode options) throws IOException, InterruptedException {
-    Process process =
-        running("from vecraft._sync.command import main; sys.exit(main())")
-            .inheritIO()
-            .redirectInput(Redirect.PIPE)
-            .start();
-    try (OutputStream input = process.getOutputStream()) {
-      input.write((options + "\n").getBytes(StandardCharsets.UTF_8));
-      input.flush();
+  /** Returns the exit code. */
+  public int sync(JsonNode options) throws IOException, InterruptedException {
+    Process process = start(options, Redirect.INHERIT);
+    try (OutputStream _ = process.getOutputStream()) {
       return process.waitFor();
     }
+  }
+
+  /** The process ends with its input, which {@code _sync/command.py} describes. */
+  public Process start(JsonNode options, Redirect results) throws IOException {
+    Process process =
+        running("from vecraft._sync.command import main; sys.exit(main())")
+            .redirectOutput(results)
+            .redirectError(Redirect.INHERIT)
+            .start();
+    process.getOutputStream().write((options + "\n").getBytes(StandardCharsets.UTF_8));
+    process.getOutputStream().flush();
+    return process;
   }
 
   private ProcessBuilder running(String code) {

@@ -1,0 +1,78 @@
+"""Text files. Their lines stay where they are, so that a passage can name its line."""
+
+from __future__ import annotations
+
+import html
+import json
+import re
+from contextlib import suppress
+from typing import Any
+
+from .decoding import decoded
+from .document import Content, Document
+
+_INLINE_DATA = re.compile(r"(data:[\w.+/=;-]{0,99};base64,)[A-Za-z0-9+/=%]+")
+_FRONT_MATTER = re.compile(r"---[ \t]*\n(.{0,32768}?)\n(?:---|\.\.\.)[ \t]*(?:\n|$)", re.DOTALL)
+
+
+def without_data(text: str) -> str:
+    return _INLINE_DATA.sub(r"\1", text)
+
+
+def read(content: Content) -> Document:
+    text, warning = decoded(content.data, content.encoding)
+    return Document(without_data(text), None, [warning] if warning else [], is_markdown=False)
+
+
+def markdown(content: Content) -> Document:
+    document = read(content)
+    document.is_markdown = True
+    if front := _FRONT_MATTER.match(document.text):
+        try:
+            document.fields = _fields(front[1])
+        except ValueError as error:
+            document.warnings.append(f"its front matter gives no fields: {error}")
+    first = re.match(r"\s*# +(.+)", document.text[front.end() if front else 0 :])
+    document.title = str(document.fields.pop("title", "") or (first[1] if first else ""))
+    return document
+
+
+def _fields(front: str) -> dict[str, Any]:
+    import yaml
+
+    def typed(node: yaml.Node) -> Any:
+        """YAML would turn 1.10 into 1.1, 012 into 10 and NO into false."""
+        if isinstance(node, yaml.MappingNode):
+            return {str(key.value): typed(value) for key, value in node.value}
+        if isinstance(node, yaml.SequenceNode):
+            return [typed(value) for value in node.value]
+        with suppress(ValueError):
+            if not node.tag.endswith(":str") and json.dumps(json.loads(node.value)) == node.value:
+                return json.loads(node.value)
+        return None if node.tag.endswith(":null") else node.value
+
+    try:
+        if sum(isinstance(token, yaml.AliasToken) for token in yaml.scan(front)) > 16:
+            raise ValueError("it has more than 16 aliases")
+        root = yaml.compose(front, yaml.SafeLoader)
+    except yaml.YAMLError as error:
+        raise ValueError(getattr(error, "problem", None) or "it is not YAML") from None
+    return dict(typed(root)) if isinstance(root, yaml.MappingNode) else {}
+
+
+def json_text(content: Content) -> Document:
+    def unescaped(escape: re.Match[str]) -> str:
+        return re.sub(r"[\x00-\x1f]", " ", json.loads(f'"{escape[0]}"'))
+
+    document = read(content)
+    document.text = re.sub(r'(?:\\u[0-9a-fA-F]{4}|\\["\\/bfnrt])+', unescaped, document.text)
+    return document
+
+
+def xml_text(content: Content) -> Document:
+    declared = re.match(rb"""<\?xml[^>]*encoding=["'](?!(?i:utf))([\w-]+)""", content.data)
+    document = read(content._replace(encoding=declared[1].decode()) if declared else content)
+    document.text = re.sub(
+        r"&#?\w+;", lambda entity: re.sub(r"\s", " ", html.unescape(entity[0])), document.text
+    )
+    return document

@@ -1,0 +1,107 @@
+"""Excel files: all sheets, with their numbers as they are shown and their dates in ISO 8601."""
+
+from __future__ import annotations
+
+import io
+import re
+import warnings
+from datetime import datetime, time
+from decimal import ROUND_HALF_UP, Decimal, localcontext
+
+from .document import Content, Document, blocks, heading, table
+from .package import Package
+
+_TOKEN = re.compile(r'"[^"]*"|\[[^]]*]|[\\_*].|[#0?][#0?,]*(?:\.[#0?]*,*)?|.')
+_UNCALCULATED = re.compile(rb'<c(?![^>]*t="str")[^>]*><f[^<]*</f>(?:<v ?/>|<v></v>)?</c>')
+
+
+def read(content: Content) -> Document:
+    import openpyxl
+
+    package = Package(content)
+    parts = package.links(package.main(), "worksheet")
+    names = {
+        one.get("name"): one.get("r:id", "") for one in package.xml(package.main()).iter("sheet")
+    }
+    texts = []
+    with warnings.catch_warnings():
+        # They are about features that a saved copy would lose.
+        warnings.simplefilter("ignore")
+        for sheet in openpyxl.load_workbook(
+            io.BytesIO(content.data), read_only=True, data_only=True
+        ):
+            # Some programs store a wrong size, which would cut the sheet.
+            sheet.reset_dimensions()  # type: ignore[attr-defined,unused-ignore]
+            rows = ([_shown(cell.value, cell.number_format) for cell in row] for row in sheet.rows)
+            texts.append(
+                _sheet(sheet.title, table(rows), _beside(package, parts[names[sheet.title]]))
+            )
+    return package.document(blocks(texts))
+
+
+def _beside(package: Package, part: str) -> str:
+    """Comments and text boxes."""
+    if _UNCALCULATED.search(package.data(part)):
+        package.warnings.append("some formulas have no stored result; open and save it")
+    texts = (
+        "".join(run.text or "" for run in one.iter() if run.tag in ("t", "text"))
+        for name in package.links(part, "comments", "threadedComment", "drawing").values()
+        for one in package.optional(name).iter()
+        if one.tag in ("comment", "threadedComment", "p")
+    )
+    # Excel adds a copy of each thread, with a long notice for its older versions.
+    return blocks(text for text in texts if not text.startswith("[Threaded comment]"))
+
+
+def binary(content: Content) -> Document:
+    from python_calamine import CalamineWorkbook
+
+    book = CalamineWorkbook.from_filelike(io.BytesIO(content.data))
+    sheets = ((name, book.get_sheet_by_name(name).to_python()) for name in book.sheet_names)
+    return Document(
+        blocks(_sheet(name, table(map(_shown, row) for row in rows)) for name, rows in sheets)
+    )
+
+
+def _sheet(name: str, *texts: str) -> str:
+    return blocks([heading(name, 2), *texts]) if any(texts) else ""
+
+
+def _shown(cell: object, pattern: str | None = None) -> str:
+    if isinstance(cell, bool):
+        return str(cell).upper()
+    if isinstance(cell, int | float):
+        return _number(Decimal(cell if isinstance(cell, int) else f"{cell:.15g}"), pattern or "")
+    if isinstance(cell, datetime) and cell.time() == time():
+        return str(cell.date())
+    return "" if cell is None else re.sub("_x000[9AD]_", " ", str(cell))
+
+
+def _number(number: Decimal, pattern: str) -> str:
+    """A pattern with fractions, exponents, scales or conditions gives the stored number."""
+    tokens = _TOKEN.findall(pattern.split(";")[0])
+    digits = [token for token in tokens if token[0] in "#0?"]
+    if (
+        len(digits) != 1
+        or digits[0].endswith(",")
+        or {"/", "."} & set(tokens)
+        or re.search(r"\[[<>=]", pattern)
+    ):
+        return f"{number:f}"
+    whole, _, decimals = digits[0].partition(".")
+    with localcontext() as context:
+        context.rounding = ROUND_HALF_UP
+        text = format(
+            abs(number) * 100 ** tokens.count("%"), f"{',' * (',' in whole)}.{len(decimals)}f"
+        )
+    width = len(whole.replace(",", "").lstrip("#?"))
+    before, _, after = text.partition(".")
+    text = f"{before.zfill(width)}.{after.rstrip('0').ljust(decimals.count('0'), '0')}"
+    shown = (text.rstrip(".") if token == digits[0] else _literal(token) for token in tokens)
+    return "-" * (number < 0) + "".join(shown).strip()
+
+
+def _literal(token: str) -> str:
+    if token.startswith("[$"):
+        return token[2:-1].partition("-")[0]
+    return "" if token[0] in "[_*" else token.strip('"\\')
