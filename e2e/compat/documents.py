@@ -148,6 +148,11 @@ class Documents:
         return written(before, records(server, "handbook"))
 
     def _sync_again(self, server: Server) -> None:
+        # The first run gives the records today's fields, and keeps their passages.
+        before = {id: one["passages"] for id, one in records(server, "handbook").items()}
+        self._sync(server)
+        for id, one in records(server, "handbook").items():
+            expect(id, (one["passages"], one["metadata"]["type"]), (before[id], id.split(".")[1]))
         expect("writes of a sync without changes", self._sync(server), set())
         (self._work / "handbook/gear.txt").unlink()
         with (self._work / "handbook/leave.md").open("a") as file:

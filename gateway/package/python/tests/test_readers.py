@@ -148,8 +148,10 @@ def test_slides_have_their_notes():
     deck = pptx.Presentation()
     _, second = (deck.slides.add_slide(deck.slide_layouts[0]) for _ in range(2))
     second.shapes.title.text = "Plans"
+    numbered = f'<a:pPr {nsdecls("a")}><a:buAutoNum type="romanUcPeriod" startAt="4"/></a:pPr>'
+    second.shapes.title.text_frame.paragraphs[0]._p.insert(0, parse_xml(numbered))
     second.notes_slide.notes_text_frame.text = "Speak slowly"
-    assert document("a.ppsx", deck).text == "\f## Slide 2\n\nPlans\n\nSpeak slowly\n\f"
+    assert document("a.ppsx", deck).text == "\f## Slide 2\n\nIV. Plans\n\nSpeak slowly\n\f"
 
 
 def test_numbers_of_a_workbook_are_as_they_are_shown():

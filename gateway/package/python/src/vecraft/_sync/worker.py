@@ -38,6 +38,8 @@ class Worker:
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 start_new_session=True,
+                # openpyxl imports NumPy, whose buffers for many cores would exceed the limit.
+                env={"OPENBLAS_NUM_THREADS": "1"} | os.environ,
             )
         process, late = self._process, threading.Event()
         assert process.stdin and process.stdout

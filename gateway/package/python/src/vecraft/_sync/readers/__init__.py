@@ -43,7 +43,7 @@ _SUFFIXES = {
     "odt ott odp otp ods ots odg": Format("opendocument"),
 }
 _FORMATS = {suffix: form for suffixes, form in _SUFFIXES.items() for suffix in suffixes.split()}
-_UNSUPPORTED = {"doc", "ppt", "pps", "pages", "numbers", "pst", "one", "mobi", "djvu", "xps"}
+_UNSUPPORTED = {"doc", "ppt", "pages"}
 
 
 def suffix_of(name: str) -> str:
@@ -67,7 +67,8 @@ def format_of(name: str, head: bytes, encoding: str | None) -> Format:
         raise NoDocumentError("it is a picture")
     if form.is_binary or is_text(head, encoding):
         return form
-    if suffix in _FORMATS:
+    # Some programs give their binary files the suffixes of data.
+    if suffix in _FORMATS and suffix not in ("xml", "json"):
         raise ValueError("it is not text, or its encoding has to be named")
     raise NoDocumentError("it is not text")
 

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
-from .document import Content, Document, blocks, heading, raised, table
+from .document import Content, Document, blocks, heading, numeral, raised, table
 from .package import Package, value
+
+_KINDS = {"alphaLc": "a", "alphaUc": "A", "romanLc": "i", "romanUc": "I"}
 
 
 def read(content: Content) -> Document:
@@ -27,8 +30,8 @@ def read(content: Content) -> Document:
 
 
 def _text(element: Element) -> str:
-    if element.tag == "p":
-        return "".join(map(_run, element))
+    if element.tag == "txBody":
+        return blocks(_paragraphs(element))
     if element.tag == "text":
         return element.text or ""
     if element.tag == "tbl":
@@ -38,6 +41,21 @@ def _text(element: Element) -> str:
     ) in ("1", "true"):
         return ""
     return blocks(map(_text, element))
+
+
+def _paragraphs(body: Element) -> Iterator[str]:
+    counts: dict[int, int] = {}
+    for paragraph in body.findall("p"):
+        if not (text := "".join(map(_run, paragraph))).strip():
+            continue
+        level = int(value(paragraph, "pPr", "lvl") or 0)
+        before = counts.get(level, 0)
+        counts = {at: count for at, count in counts.items() if at < level}
+        if kind := value(paragraph, "pPr/buAutoNum", "type"):
+            counts[level] = before + 1
+            number = before + int(value(paragraph, "pPr/buAutoNum", "startAt") or 1)
+            text = f"{numeral(number, _KINDS.get(kind[:7], '1'))}. {text}"
+        yield text
 
 
 def _run(run: Element) -> str:

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  *
  * @param passage its text, its beginning, and the words of the query in it
  * @param line of its beginning, from 1
- * @param page likewise, if form feeds end the pages of the text
+ * @param page of the query's words in it, if form feeds end the pages of the text
  * @param score its similarity to the vector of the query; NaN if the query has none
  */
 public record HitPassage(

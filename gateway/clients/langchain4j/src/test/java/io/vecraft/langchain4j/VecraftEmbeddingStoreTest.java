@@ -288,6 +288,9 @@ class VecraftEmbeddingStoreTest {
     assertThat(store.search(request).matches().get(0).embedded().text()).isEqualTo(text);
     TextSegment best = store.passages(1).search(request).matches().get(0).embedded();
     assertThat(best.text()).isEqualTo(found.get(0).text());
-    assertThat(best.metadata().getInteger("_page")).isEqualTo(found.get(0).page().orElseThrow());
+    assertThat(found.get(0).page()).as("the page of the word").hasValue(41);
+    assertThat(best.metadata().getInteger("_page"))
+        .as("without words, of the beginning")
+        .isEqualTo(37);
   }
 }

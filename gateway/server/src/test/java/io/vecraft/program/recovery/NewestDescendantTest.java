@@ -92,7 +92,7 @@ class NewestDescendantTest {
         Files.writeString(file, "damaged");
       }
     }
-    assertThatThrownBy(this::find).hasMessageContaining(directory.toString());
+    assertThatThrownBy(this::find).hasMessageContaining("is damaged");
   }
 
   @Test

@@ -119,6 +119,7 @@ class ExampleTest {
     volumesGrowWhereTheirClassAllowsIt();
     writeAndSearch();
     controlGoesToTheOperator();
+    aSecondStorageNodeIsReverted();
     storageIsScaled();
     aCollectionHasStorageOfItsOwn();
     aPartitionHasJournalNodesOfItsOwn();
@@ -440,6 +441,18 @@ class ExampleTest {
                     c.reason().equals("Failed") && c.message().contains("allowVolumeExpansion"))
                 .isPresent());
     LimitedVolume.allowExpansion(client);
+    await(
+        "the capacity is reported",
+        () -> cluster().getStatus().condition("Ready").orElseThrow().reason().equals("Resizing"));
+    // This class has no driver that would do it.
+    client
+        .persistentVolumeClaims()
+        .inNamespace(NAMESPACE)
+        .withName("data-small-storage-0")
+        .editStatus(grown -> {
+          grown.getStatus().setCapacity(grown.getSpec().getResources().getRequests());
+          return grown;
+        });
     awaitSettled("the volume grows once its class allows it");
     PersistentVolumeClaim claim =
         client
@@ -568,6 +581,15 @@ class ExampleTest {
       say("and none, with nothing left, after %d s", began);
     }
     awaitSettled("the cluster is Ready with one set of storage nodes");
+    writeAndSearch();
+  }
+
+  private void aSecondStorageNodeIsReverted() throws Exception {
+    change(spec -> storageNodes(spec, 2));
+    awaitSettled("the cluster is Ready with two replicas of each shard");
+    change(spec -> storageNodes(spec, 1));
+    await("the second node is gone", () -> pod("small-storage-1") == null);
+    awaitSettled("the cluster is Ready as before");
     writeAndSearch();
   }
 

@@ -72,6 +72,12 @@ final class Tellings {
     served.addAll(OF_ARCHIVES);
     // Served by the operator for each schedule; SnapshotReconcilersTest reads it.
     served.add(new ScheduleMetrics().collect().getFirst().name);
+    // The operator has samples of some metrics only while something is wrong.
+    ServedMetrics.ofOperator(client, "vecraft-system")
+        .lines()
+        .map(line -> line.replace("# TYPE ", "").split("[{ ]", 2)[0])
+        .filter(name -> name.startsWith("vecraft_operator"))
+        .forEach(served::add);
     // Served for each issuer; SignedTokenApiTest reads it.
     served.add("vecraft_gateway_issuer_stale");
     for (String file : List.of("rules.yaml", "dashboard.json")) {
