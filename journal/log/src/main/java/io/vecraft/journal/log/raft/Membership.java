@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.raft;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.io.IOException;
@@ -101,11 +102,14 @@ final class Membership {
             calls.incrementAndGet(),
             candidates.remove(),
             transferTimeout.toMillis());
+    // Ratis may report a failure while it holds the lock that the next attempt waits for.
     return ask(() -> division.getRaftServer().transferLeadershipAsync(request))
-        .exceptionallyCompose(error ->
-            candidates.isEmpty() || !division.getInfo().isLeader()
-                ? CompletableFuture.failedFuture(error)
-                : transferToOneOf(candidates));
+        .exceptionallyComposeAsync(
+            error ->
+                candidates.isEmpty() || !division.getInfo().isLeader()
+                    ? CompletableFuture.failedFuture(error)
+                    : transferToOneOf(candidates),
+            next -> Threads.start("journal-transfer", next));
   }
 
   /** Ids of the members to which nothing is sent from here, where this replica leads. */
