@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a folder of documents in a database of its own, and tells the agent what that lacks. Safe
+ * Keeps a folder of documents in a database of its own, and shows the agent what that lacks. Safe
  * for concurrent use.
  */
 final class FollowedFolder implements AutoCloseable {
