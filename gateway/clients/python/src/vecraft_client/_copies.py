@@ -87,6 +87,8 @@ class Copies:
 
     def text_for_foreign_vector(self, record: Any) -> str | None:
         """Of a record whose vector is of another model, of an earlier text, or of a passage."""
+        if getattr(record, "_pending", False) and (target := self._describe()) and _model(target):
+            return _text(record.metadata)
         if passages := getattr(record, "_passages", ()):
             target = self._describe()
             # Even an only passage would count as the caller's own vector, and outlive its text.

@@ -134,7 +134,8 @@ class Upsert:
     named ones; ``vectors={}`` states that a record without a vector is intended.
     ``if_absent`` writes only when there is none, ``if_present`` only when there is one,
     ``if_version`` only over that version. ``passages`` are those of a record that was read with
-    the same text; nothing is embedded then.
+    the same text; nothing is embedded then. With ``embed_later``, a collection with passages
+    stores the text at once, and embeds it afterwards.
     """
 
     id: str
@@ -147,6 +148,7 @@ class Upsert:
     vectors: NamedVectors | None = None
     if_present: bool = False
     passages: Sequence[Mapping[str, Any]] | None = None
+    embed_later: bool = False
 
     def item(self) -> Json:
         """The record as an item of a batch."""
@@ -173,6 +175,8 @@ class Upsert:
         )
         if self.passages:
             item["passages"] = _values.json_of(self.passages, f"{at}passages")
+        if self.embed_later:
+            item["embed_later"] = True
         if self.if_absent:
             item["if_absent"] = True
         if self.if_present:
@@ -330,10 +334,11 @@ def record_of(
     given = {name: value for name, value in record.items() if name in _FIELDS}
     others = {name: value for name, value in record.items() if name not in _FIELDS}
     expects_vector = bool(others) or "vector" in record
-    is_export = record.keys() - {"vector", "vectors", "passages"} == _EXPORTED
+    is_export = record.keys() - {"vector", "vectors", "passages", "embed_later"} == _EXPORTED
     if is_export and _VERSION.fullmatch(str(record["version"])):
         del others["version"]
         given["passages"] = others.pop("passages", None)
+        given["embed_later"] = others.pop("embed_later", False)
         was_read = True
         # So dataclasses.asdict() has a record that was read without its vectors.
         if others.get("vectors") is None:

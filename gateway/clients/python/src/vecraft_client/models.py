@@ -393,7 +393,7 @@ class SearchResponse:
 class _Read:
     """Has room for the origin and the passages of a record, outside of its fields."""
 
-    __slots__ = ("_origin", "_passages")
+    __slots__ = ("_origin", "_passages", "_pending")
 
     def __getstate__(self) -> Json:
         return vars(self)
@@ -421,6 +421,8 @@ class Record(_Read):
         )
         if "passages" in body:
             object.__setattr__(record, "_passages", body["passages"])
+        if body.get("embed_later"):
+            object.__setattr__(record, "_pending", True)
         return record
 
     @property
@@ -674,6 +676,11 @@ class Collection:
     def standby(self) -> Json | None:
         """The state of its second embedding: ``ready``, ``missing``, ``error`` and ``blocked``."""
         return self.raw.get("standby")
+
+    @property
+    def vectors_pending(self) -> Json | None:
+        """If texts wait for their vectors: ``records``, and perhaps ``error`` and ``blocked``."""
+        return self.raw.get("vectors_pending")
 
     @property
     def ttl(self) -> Json | None:

@@ -167,6 +167,8 @@ class SearchOptions(QueryOptions, total=False):
     """How many records the words and the vector each pass on."""
     boost: Annotated[Sequence[Mapping[str, Any]] | Mapping[str, Any] | None, boosts_of]
     """Prefers records by their fields, such as ``[{"field": "added", "half": "30d"}]``."""
+    by_passage: Annotated[bool, _flag]
+    """Each hit is one passage, and its metadata lacks the whole text."""
     using: Annotated[str | None, text_of]
     """The name of the vector to compare with."""
     exact: Annotated[bool, _flag]

@@ -45,7 +45,8 @@ def prepare(
     if passages is not None:
         settings["passages"] = passages
     elif "provider" in settings:
-        had = present.raw.get("embedding", {}).get("passages")
+        # A collection without a model shows passages, and must not lose them by its first.
+        had = present.raw.get("embedding", {"passages": True}).get("passages")
         settings.setdefault("passages", had or gets_passages(embedding))
     return _calls._define("PATCH", present.name, {"standby_embedding": settings})
 

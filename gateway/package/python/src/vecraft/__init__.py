@@ -29,7 +29,7 @@ if TYPE_CHECKING:
         __version__,
     )
 
-    from ._answers import HitLists, Hits, Records, Scroll
+    from ._answers import HitLists, Hits, RecordPassage, Records, Scroll
     from ._collection import Collection
     from ._database import Database
     from ._erasure import Erasure
@@ -48,6 +48,7 @@ __all__ = [
     "Hits",
     "Passage",
     "Record",
+    "RecordPassage",
     "Records",
     "RejectedRow",
     "Scroll",

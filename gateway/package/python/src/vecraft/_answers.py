@@ -4,11 +4,19 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from itertools import islice
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from vecraft_client import Facet, Record, SearchManyResponse, SearchResponse, SearchResult
+from vecraft_client import (
+    Facet,
+    HitPassage,
+    Record,
+    SearchManyResponse,
+    SearchResponse,
+    SearchResult,
+)
 from vecraft_client._lazy import Module
 
 if TYPE_CHECKING:
@@ -29,6 +37,21 @@ _ROWS_SHOWN = 20
 _CHARS_SHOWN = 200
 _NUMBERS_SHOWN = 3
 _PAGE = 500
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordPassage(HitPassage):
+    """A passage with the record that it is a part of."""
+
+    id: str
+    #: That of the record, without the whole text.
+    metadata: dict[str, Any]
+
+    def __str__(self) -> str:
+        return f"{self.id}, {self.place}: {self.text}"
+
+    def __repr__(self) -> str:
+        return f"RecordPassage({self.id}, {self.place}: {self.marked()!r})"
 
 
 class _Rows(list[T]):

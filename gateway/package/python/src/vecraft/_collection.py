@@ -6,7 +6,7 @@ import copy
 import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, overload
+from typing import Any, cast, overload
 from uuid import UUID
 
 from vecraft_client import (
@@ -35,8 +35,8 @@ from vecraft_client.options import (
     lists,
 )
 
-from . import _files, _models, _sync
-from ._answers import HitLists, Hits, Records, Scroll
+from . import _files, _models, _pending, _sync
+from ._answers import HitLists, Hits, RecordPassage, Records, Scroll
 from ._erasure import Erasure
 from ._sync.result import SyncResult
 
@@ -215,6 +215,7 @@ class Collection:
         encoding: str | None = None,
         dry_run: bool = False,
         force: bool = False,
+        wait: bool = True,
         progress: bool | None = None,
     ) -> SyncResult:
         """Writes the new and changed files of a folder, and deletes the records of missing ones.
@@ -231,13 +232,17 @@ class Collection:
             encoding: of the text files that are not Unicode.
             dry_run: reads the files and reports, but writes nothing.
             force: allows deleting more than half of the source, if that is over ten records.
+            wait: False returns once the words can be searched; the server then embeds the texts.
             progress: whether to show it; by default in terminals and notebooks.
         """
         _sync.require_extra()
         from ._sync.run import Folder, Run
 
         files = Folder(folder, source, exclude, encoding, include, readers)
-        return Run(self._client, self.name, files, dry_run=dry_run, force=force).finish(progress)
+        run = Run(self._client, self.name, files, dry_run=dry_run, force=force)
+        if self._folder and not wait and not dry_run:
+            _pending.owe(self._database, self.name)
+        return run.finish(progress, wait)
 
     def upsert(self, records: Any) -> BatchResult:
         """Writes a few records, with the outcome of each."""
@@ -361,6 +366,23 @@ class Collection:
             vector, text=text, k=k, collection=self.name, **options
         )
         return Hits.of(found) if isinstance(found, SearchResponse) else HitLists.of(found)
+
+    @lists(SearchOptions)
+    def search_passages(
+        self, question: str, k: int = 5, **options: Unpack[SearchOptions]
+    ) -> list[RecordPassage]:
+        """The ``k`` best passages of all records, as a prompt needs them.
+
+        ``score_threshold`` leaves out those with a lower ``score``, so none may remain.
+        ``passages=2`` takes at most two of each record.
+        """
+        if not isinstance(question, str):
+            raise refused("it needs one text", "question")
+        options["by_passage"] = True
+        return [
+            RecordPassage(**vars(hit.passages[0]), id=hit.id, metadata=hit.metadata)
+            for hit in cast("Hits", self.search(question, k, **options))
+        ]
 
     @lists(SearchOptions)
     def search_many(self, queries: Any, k: int = 10, **options: Unpack[SearchOptions]) -> HitLists:

@@ -25,7 +25,7 @@ from vecraft_client._warn import warn
 from vecraft_client.errors import InvalidValueError
 from vecraft_client.options import CollectionOptions, Unpack
 
-from . import _backup, _console, _files, _models
+from . import _backup, _console, _files, _models, _pending
 from ._collection import Collection
 from ._erasure import Erasure
 from ._folder import Folder
@@ -238,8 +238,14 @@ class Database:
         return link
 
     def close(self) -> None:
-        """Closes the connections. A folder's server that no other process uses has then ended."""
-        self.client.close()
+        """Closes the connections. A folder's server that no other process uses has then ended.
+
+        It first waits for the vectors that a sync into a folder has left to the server.
+        """
+        try:
+            _pending.finish(self.client)
+        finally:
+            self.client.close()
 
     def __enter__(self) -> Database:
         return self
@@ -250,4 +256,6 @@ class Database:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
+        if error:
+            _pending.forget(self.client)
         self.close()

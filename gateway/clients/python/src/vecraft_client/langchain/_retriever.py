@@ -36,6 +36,8 @@ class VecraftRetriever(BaseRetriever):
     as_of: SkipValidation[Moment | None] = None
     highlight: bool = False
     passages: int | None = None
+    by_passage: bool = False
+    score_threshold: float | None = None
 
     def _get_relevant_documents(
         self, query: str, *, run_manager: CallbackManagerForRetrieverRun, **kwargs: Any
@@ -52,7 +54,8 @@ class VecraftRetriever(BaseRetriever):
         names = ("k", "filter", "mode", "tenant", "as_of", "highlight", "passages")
         # LangChain passes its own keyword on.
         given.pop("verbose", None)
-        return {name: getattr(self, name) for name in names} | given
+        more = {"by_passage": self.by_passage, "score_threshold": self.score_threshold}
+        return {name: getattr(self, name) for name in names} | more | given
 
     def _document(self, hit: SearchResult) -> Document:
         document = self.store._field.document(hit)

@@ -499,7 +499,7 @@ class VecraftVectorStore(VectorStore):
 
 
 def _results(hits: list[SearchResult], options: Json) -> list[SearchResult]:
-    return by_passage(hits) if options.get("passages") else hits
+    return by_passage(hits) if options.get("passages") or options.get("by_passage") else hits
 
 
 def _with_filter(options: Json, filter: Filter | None) -> Json:

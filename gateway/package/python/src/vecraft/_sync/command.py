@@ -25,6 +25,7 @@ from .run import Folder, Run
 
 _POLL_SECONDS = 1.0
 _RETRY_SECONDS = 10.0
+_PROGRESS_SECONDS = 2.0
 #: By the status of an error, as ExitCodes.java has them.
 _EXIT_CODES = {404: 3, 409: 4} | dict.fromkeys((0, 429, 502, 503, 504), 5)
 
@@ -50,6 +51,11 @@ def _once(client: Operations, folder: Folder, given: dict[str, Any], told: set[s
     result = run.result
     for path in result.removed:
         _note(f"removed {path}")
+    noted = time.monotonic()
+    for left in run.vectors():
+        if left and time.monotonic() - noted > _PROGRESS_SECONDS:
+            _note(f"All words can be searched; texts to embed: {left:,}")
+            noted = time.monotonic()
     problems = [f"skipped {path}: {reason}" for path, reason in result.skipped.items()]
     problems += [f"error: {path}: {reason}" for path, reason in result.failed.items()]
     for problem in problems:

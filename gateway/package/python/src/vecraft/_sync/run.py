@@ -19,6 +19,7 @@ from vecraft_client._upload import _TEXT_BYTES, _TEXTS
 from vecraft_client._values import refused, texts
 from vecraft_client._warn import warn
 
+from .. import _pending
 from .file import File
 from .listing import Listing, name_of
 from .own_reader import OwnReader
@@ -238,7 +239,19 @@ class Run:
         if not self._dry_run:
             self._source.remove([id for path in result.removed for id in self._stored[path].parts])
 
-    def finish(self, shows_progress: bool | None) -> SyncResult:
+    def vectors(self) -> Iterator[int]:
+        """After the steps: the number of texts that wait for their vectors, as it falls."""
+        result = self.result
+        lists = (result.added, result.changed, result.unchanged)
+        left = 0
+        for left in self._source.pending() if any(lists) else ():
+            yield left
+        if left:
+            result.failed.update(self._source.embed_now())
+            for paths in lists:
+                paths[:] = [path for path in paths if path not in result.failed]
+
+    def finish(self, shows_progress: bool | None, wait: bool) -> SyncResult:
         """Takes all steps, and warns of each file that has failed."""
         progress = Progress(len(self.pending), 0, shows_progress, "files")
         try:
@@ -246,6 +259,8 @@ class Run:
                 progress.add(1)
         finally:
             progress.close()
+        if wait:
+            _pending.show(self.vectors(), shows_progress)
         for path, reason in self.result.failed.items():
             warn(f"{line(path)} is not indexed: {line(reason)}")
         return self.result

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import warnings
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -12,14 +13,13 @@ from vecraft_client._sync import Operations
 from vecraft_client._values import ID_BYTES_MAX, refused
 from vecraft_client._warn import warn
 
+from .. import _pending
 from . import fields
 from .file import File
 from .readers.document import Document
 
 _NAME_BYTES_MAX = 255
 _PAGE = 256
-
-_PASSAGES = "vecraft.passages"
 
 
 @dataclass
@@ -49,6 +49,7 @@ class Source:
         self.name = name
         self._client = client
         self._collection = collection
+        self._embeds_later = False
 
     def require_texts(self) -> None:
         info = self._client.get_collection(self._collection)
@@ -60,14 +61,13 @@ class Source:
             )
 
     def prepare(self) -> None:
-        """Lets searches find the names of files, and show passages also without a model."""
+        """Lets searches find the names of files."""
         info = self._client.get_collection(self._collection)
+        self._embeds_later = bool(info.raw.get("embedding", {}).get("passages"))
         changes: dict[str, Any] = {}
         if "text" in info.text_fields and fields.NAMES not in info.text_fields:
             language = info.raw["text_fields"]["text"].get("language")
             changes["text_fields"] = {fields.NAMES: {"language": language} if language else {}}
-        if not info.raw.get("embedding") and _PASSAGES not in info.raw.get("annotations", {}):
-            changes["annotations"] = {_PASSAGES: "true"}
         try:
             if changes:
                 self._client.alter_collection(info.name, **changes)
@@ -155,8 +155,14 @@ class Source:
     def write(self, records: list[Upsert]) -> dict[str, str]:
         """Returns the paths of those that the server refuses, with the reasons."""
         try:
-            result = self._client.upsert(self._collection, records)
+            result = self._client.upsert(
+                self._collection, [replace(one, embed_later=self._embeds_later) for one in records]
+            )
         except InvalidArgumentError as error:
+            if self._embeds_later and error.code == "unknown_field":
+                # The server is of an earlier release.
+                self._embeds_later = False
+                return self.write(records)
             if len(records) == 1 and records[0].passages:
                 # Its vectors may exceed a request.
                 return self.write([replace(records[0], vector=None, passages=None)])
@@ -181,6 +187,31 @@ class Source:
                 request_id=result.request_id,
             )
         return {}
+
+    def _without_vectors(self) -> dict[str, Any]:
+        return {"source": self.name, "$not": {"$has_vector": True}}
+
+    def _count_without_vectors(self) -> int:
+        return self._client.count(
+            self._collection, filters=self._without_vectors(), consistency_level="strong"
+        )
+
+    def pending(self) -> Iterator[int]:
+        """How many records wait for their vectors, until that no longer changes."""
+        if self._embeds_later:
+            yield from _pending.remaining(
+                self._client, self._collection, self._count_without_vectors
+            )
+
+    def embed_now(self) -> dict[str, str]:
+        """Writes the waiting records in the ordinary way, which gives the reason for each."""
+        self._embeds_later = False
+        failed: dict[str, str] = {}
+        for one in self._client.scroll(self._collection, filters=self._without_vectors()):
+            if _state(one.metadata) and (text := one.metadata.get("text")):
+                again = Upsert(one.id, text=text, metadata=one.metadata, if_version=one.version)
+                failed |= self.write([again])
+        return {path: f"only its words are found, because {why}" for path, why in failed.items()}
 
     def remove(self, ids: list[str]) -> None:
         if ids:

@@ -21,8 +21,6 @@ import java.util.Optional;
  */
 public record AliasGuard(
     Optional<List<Allowance>> granted, Map<String, String> embeddings, Map<String, String> pinned) {
-  private static final String OTHER_EMBEDDING =
-      " has just moved to a collection with another embedding; try again";
 
   /** Accepts every collection. */
   public static final AliasGuard NONE = new AliasGuard(Optional.empty(), Map.of());
@@ -53,23 +51,15 @@ public record AliasGuard(
               .formatted(name));
     }
     if (isPinned(name, found)) {
-      throw otherEmbedding(name);
+      throw OtherEmbedding.error(name);
     }
     throw new VecraftException(
         ErrorCode.UNAVAILABLE,
         "alias %s has just moved to another collection; try again".formatted(name));
   }
 
-  /** The error of a request that was prepared with an embedding which its name no longer has. */
-  public static VecraftException otherEmbedding(String name) {
-    return new VecraftException(ErrorCode.UNAVAILABLE, "the name " + name + OTHER_EMBEDDING);
-  }
-
-  /**
-   * Whether a message has {@link #otherEmbedding} as its cause; the results of items have no code.
-   */
-  public static boolean isOtherEmbedding(String message) {
-    return message.contains(OTHER_EMBEDDING);
+  public AliasGuard withEmbeddings(Map<String, String> keys) {
+    return new AliasGuard(granted, keys, pinned);
   }
 
   /** The filter of the caller's roles in a collection; empty if it may read every record. */

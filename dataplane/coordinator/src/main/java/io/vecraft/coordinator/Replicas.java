@@ -4,7 +4,10 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
@@ -388,5 +391,18 @@ public final class Replicas {
   /** Names of the nodes whose replica of the shard has reached {@code stamp}. */
   public List<String> appliedBy(ShardId shard, long stamp) {
     return of(shard).stream().filter(r -> r.frontier() >= stamp).map(ShardReader::node).toList();
+  }
+
+  /** The records that wait for their value in a column, by the freshest replica of each shard. */
+  public long pending(CollectionState collection, Embedding embedding) {
+    return !embedding.isColumn()
+        ? 0
+        : ShardSplits.serving(collection).stream()
+            .flatMap(shard ->
+                of(new ShardId(collection.getId(), shard.getShard())).stream()
+                    .max(Comparator.comparingLong(ShardReader::frontier))
+                    .stream())
+            .mapToLong(replica -> replica.pending().getOrDefault(embedding.name(), 0))
+            .sum();
   }
 }

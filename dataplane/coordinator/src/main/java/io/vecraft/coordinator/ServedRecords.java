@@ -2,7 +2,9 @@ package io.vecraft.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.RecordView;
@@ -17,7 +19,7 @@ public final class ServedRecords {
   private ServedRecords() {}
 
   public static List<RecordView> of(List<RecordView> records, CollectionDefinition collection) {
-    return collection.getEmbeddingJson().isEmpty()
+    return neverEmbeds(collection)
         ? records
         : records.stream().map(record -> of(record, collection)).toList();
   }
@@ -29,7 +31,7 @@ public final class ServedRecords {
   }
 
   public static StoredRecord of(StoredRecord record, CollectionDefinition collection) {
-    if (collection.getEmbeddingJson().isEmpty()) {
+    if (neverEmbeds(collection)) {
       return record;
     }
     // A replica may have a column that this definition has not, or no longer.
@@ -43,8 +45,15 @@ public final class ServedRecords {
             NamedVectors.find(record.getVectorsList(), one.name())
                 .orElseGet(() -> one.own(one.isColumn() ? ByteString.EMPTY : record.getVector())));
       }
+      if (Standby.isFirst(collection)) {
+        served.addEmbeddings(0, NamedVector.getDefaultInstance());
+      }
       served.setVector(Embedding.firstVector(served.getEmbeddings(0)));
     }
     return served.build();
+  }
+
+  private static boolean neverEmbeds(CollectionDefinition collection) {
+    return collection.getEmbeddingJson().isEmpty() && collection.getLastColumn() == 0;
   }
 }

@@ -69,7 +69,7 @@ public final class VectorChecks {
         Embedding.all(collection).stream()
             .filter(one -> one.name().equals(value.getName()))
             .findFirst()
-            .orElseThrow(() -> AliasGuard.otherEmbedding(collection.getName()))
+            .orElseThrow(() -> OtherEmbedding.error(collection.getName()))
             .vector();
     Stream.concat(
             Stream.of(value.getDense()).filter(row -> !row.isEmpty()),

@@ -52,6 +52,9 @@ public record Warning(String code, String field, String message, Optional<Record
   /** A query asks for passages in a collection without them. */
   public static final String NO_PASSAGES = "no_passages";
 
+  /** Records that a search by vector would cover still wait for their vectors. */
+  public static final String VECTORS_PENDING = "vectors_pending";
+
   /** Another embedding served at the timestamp of a read. */
   public static final String EARLIER_EMBEDDING = "earlier_embedding";
 

@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * or all new shows a fault for certain. The two orders contain each such combination of query
  * processors and storage nodes, under an old and a new gateway.
  *
- * <p>The last release has today's feature level and options, so its upgrade must refuse nothing.
- * The refusals need an older release, and both orders: only one has a new query processor with old
+ * <p>The last release lacks only waiting vectors, so its upgrade must refuse no default. The
+ * refusals need an older release, and both orders: only one has a new query processor with old
  * storage nodes, and only the other has the opposite.
  */
 class UpgradeTest {
@@ -118,6 +120,11 @@ class UpgradeTest {
               if (release.hasLowerLevel()) {
                 nextLevelWorks();
                 olderProcessCannotJoin(returning);
+              } else {
+                try (Rest rest = newGateway()) {
+                  textIsEmbedded(rest);
+                  assertThat(levels(rest)).contains(FeatureLevels.LATE_VECTORS);
+                }
               }
               replicasAgree();
               answers.check("at today's feature level", gateways());
@@ -147,7 +154,9 @@ class UpgradeTest {
           if (release.hasLowerLevel()) {
             nextLevelIsRefused(rest, order);
           } else {
-            highestLevelWorks(rest);
+            defaultsWork(rest);
+            textIsEmbedded(rest);
+            assertThat(levels(rest)).doesNotContain(FeatureLevels.LATE_VECTORS);
           }
         }
       }
@@ -227,13 +236,34 @@ class UpgradeTest {
   private void nextLevelWorks() {
     try (Rest rest = newGateway()) {
       assertThat(levels(rest)).as("after the upgrade").allMatch(l -> l < FeatureLevels.SPELLINGS);
-      highestLevelWorks(rest);
+      defaultsWork(rest);
     }
   }
 
-  private static void highestLevelWorks(Rest rest) {
+  /** While a process is older, that happens before the write is acknowledged. */
+  private static void textIsEmbedded(Rest rest) {
+    send(rest, "PUT", AT + "later", "{\"embedding\":{\"provider\":\"hashing\",\"passages\":true}}");
+    send(
+        rest,
+        "POST",
+        AT + "later/vectors",
+        "{\"vectors\":[{\"text\":\"words\",\"embed_later\":true}]}");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() ->
+            send(
+                        rest,
+                        "POST",
+                        AT + "later/vectors/count",
+                        "{\"filters\":\"NOT HAS_VECTOR()\",\"consistency_level\":\"strong\"}")
+                    .required("count")
+                    .asInt()
+                == 0);
+  }
+
+  private static void defaultsWork(Rest rest) {
     send(rest, "PUT", AT + "next", NEXT_LEVEL);
-    assertThat(levels(rest)).as("after the first use").contains(FeatureLevels.SUPPORTED);
+    assertThat(levels(rest)).as("after the first use").contains(FeatureLevels.DOCUMENTS);
     assertThat(send(rest, "PUT", AT + "after", WORDS).path("text_revision").asInt()).isEqualTo(2);
     String record = "{\"vectors\":[{\"id\":\"a\",\"metadata\":{\"text\":\"HTTPError\"}}]}";
     send(rest, "POST", AT + "next/vectors", record);
@@ -244,7 +274,7 @@ class UpgradeTest {
 
   private void olderProcessCannotJoin(String name) throws IOException {
     // A journal node stops at the first raise in its log; the others get the present level.
-    int level = name.startsWith("journal") ? FeatureLevels.SPELLINGS : FeatureLevels.SUPPORTED;
+    int level = name.startsWith("journal") ? FeatureLevels.SPELLINGS : FeatureLevels.DOCUMENTS;
     install(Program.command(HEAP, release.dist()));
     assertThatThrownBy(() -> restart(name))
         .hasMessageStartingWith(name + " has ended")

@@ -20,6 +20,7 @@ import io.vecraft.e2e.everything.feature.Highlights;
 import io.vecraft.e2e.everything.feature.Histories;
 import io.vecraft.e2e.everything.feature.HybridSearches;
 import io.vecraft.e2e.everything.feature.Indexes;
+import io.vecraft.e2e.everything.feature.LateVectors;
 import io.vecraft.e2e.everything.feature.ModelChanges;
 import io.vecraft.e2e.everything.feature.MultiVectors;
 import io.vecraft.e2e.everything.feature.NamedVectors;
@@ -112,7 +113,8 @@ record Plan(
         new Counts(),
         new Facets(),
         new Checksums(),
-        new ModelChanges());
+        new ModelChanges(),
+        new LateVectors());
   }
 
   /** Every kind of maintenance that these features and this server have. */

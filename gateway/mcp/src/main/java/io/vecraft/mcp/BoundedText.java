@@ -16,6 +16,7 @@ import java.util.function.IntFunction;
  * suffices is done, and the field {@code cut} reports it:
  *
  * <ol>
+ *   <li>Hits lose their worst passages, and then the last hits are left out. No passage is cut.
  *   <li>The longest texts, arrays and objects in raw values are shortened, all to the same size.
  *   <li>The last items are left out as well.
  *   <li>The raw values are left out.
@@ -30,17 +31,24 @@ final class BoundedText {
   private static final int CHARS_PER_ELEMENT = 10;
   private static final int CHARS_PER_FIELD = 2;
   private static final int NO_VALUES = 0;
+  private static final String PASSAGES = "passages";
 
   private final ToolAnswer answer;
   private final int charsMax;
   private final int textChars;
   private final int items;
+
+  /** The whole passages of each hit; with 0 they are values like all others. */
+  private final int passages;
+
   private final StringWriter text = new StringWriter();
   private final JsonGenerator out;
   private int shortened;
+  private boolean lostPassages;
 
-  private BoundedText(ToolAnswer answer, int charsMax, int textChars, int items)
+  private BoundedText(ToolAnswer answer, int charsMax, int textChars, int items, int passages)
       throws IOException {
+    this.passages = passages;
     this.answer = answer;
     this.charsMax = charsMax;
     this.textChars = textChars;
@@ -51,10 +59,27 @@ final class BoundedText {
   static String of(ToolAnswer answer, int charsMax) {
     int all = answer.json().path(answer.list()).size();
     return attempt(answer, charsMax, Integer.MAX_VALUE, all)
+        .or(() -> withWholePassages(answer, charsMax, all))
         .or(() -> largest(TEXT_CHARS_MIN, charsMax, n -> attempt(answer, charsMax, n, all)))
         .or(() -> largest(1, all - 1, n -> attempt(answer, charsMax, TEXT_CHARS_MIN, n)))
         .or(() -> largest(0, all, n -> attempt(answer, charsMax, NO_VALUES, n)))
         .orElseThrow(() -> new IllegalStateException("no answer fits " + charsMax + " characters"));
+  }
+
+  private static Optional<String> withWholePassages(ToolAnswer answer, int charsMax, int all) {
+    int most =
+        answer
+            .json()
+            .path(answer.list())
+            .valueStream()
+            .mapToInt(hit -> RawValue.tree(hit.path(PASSAGES)).size())
+            .max()
+            .orElse(0);
+    return most == 0
+        ? Optional.empty()
+        : largest(TEXT_CHARS_MIN, charsMax, n -> attempt(answer, charsMax, n, all, most))
+            .or(() -> largest(1, most - 1, n -> attempt(answer, charsMax, TEXT_CHARS_MIN, all, n)))
+            .or(() -> largest(1, all - 1, n -> attempt(answer, charsMax, TEXT_CHARS_MIN, n, 1)));
   }
 
   private static Optional<String> largest(int low, int high, IntFunction<Optional<String>> of) {
@@ -74,8 +99,13 @@ final class BoundedText {
 
   private static Optional<String> attempt(
       ToolAnswer answer, int charsMax, int textChars, int items) {
+    return attempt(answer, charsMax, textChars, items, 0);
+  }
+
+  private static Optional<String> attempt(
+      ToolAnswer answer, int charsMax, int textChars, int items, int passages) {
     try {
-      return new BoundedText(answer, charsMax, textChars, items).write();
+      return new BoundedText(answer, charsMax, textChars, items, passages).write();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -97,7 +127,7 @@ final class BoundedText {
         node(field.getValue());
       }
     }
-    if (shortened > 0 || items < all) {
+    if (shortened > 0 || items < all || lostPassages) {
       out.writeStringField("cut", report(all));
     }
     out.writeEndObject();
@@ -114,6 +144,9 @@ final class BoundedText {
       if (answer.json().path(answer.list()).path(0).has("metadata")) {
         report.append(" get_records with one id and field (and as_of) reads a value whole.");
       }
+    }
+    if (lostPassages) {
+      report.append(" Each result shows only its best %d passages.".formatted(passages));
     }
     if (items < all) {
       report.append(" Only the first %d of %d %s are shown: ".formatted(items, all, answer.list()));
@@ -138,12 +171,25 @@ final class BoundedText {
       out.writeStartObject();
       for (Map.Entry<String, JsonNode> field : node.properties()) {
         out.writeFieldName(field.getKey());
-        node(field.getValue());
+        if (passages > 0 && field.getKey().equals(PASSAGES)) {
+          best(RawValue.tree(field.getValue()));
+        } else {
+          node(field.getValue());
+        }
       }
       out.writeEndObject();
     } else {
       Json.MAPPER.writeTree(out, node);
     }
+  }
+
+  private void best(JsonNode all) throws IOException {
+    out.writeStartArray();
+    for (int i = 0; i < Math.min(passages, all.size()); i++) {
+      Json.MAPPER.writeTree(out, all.get(i));
+    }
+    out.writeEndArray();
+    lostPassages |= all.size() > passages;
   }
 
   private void value(JsonParser in) throws IOException {

@@ -28,7 +28,7 @@ final class ReadTools {
     if (call.has("text") || call.has("vector")) {
       body.setAll(
           call.body("text", "vector", "mode", "boost", "match", "using", "highlight", "passages"));
-      body.setAll(call.body("typos", "prefix", "synonyms"));
+      body.setAll(call.body("typos", "prefix", "synonyms", "by_passage", "score_threshold"));
       found = call.post("/search", body, RESULTS);
     } else {
       found = list(call, body);
@@ -72,7 +72,17 @@ final class ReadTools {
   /** The records that pass the filter, and their number at the same moment. */
   private static ObjectNode list(ToolCall call, ObjectNode body) {
     for (String argument :
-        List.of("mode", "boost", "match", "typos", "prefix", "synonyms", "using", "passages")) {
+        List.of(
+            "mode",
+            "boost",
+            "match",
+            "typos",
+            "prefix",
+            "synonyms",
+            "using",
+            "passages",
+            "by_passage",
+            "score_threshold")) {
       if (call.has(argument)) {
         throw Checks.invalid("it needs a text or a vector to search for", argument);
       }

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.proto.query.Fuse;
+import io.vecraft.proto.query.Options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -13,7 +14,8 @@ import java.util.function.Consumer;
  * @param nodes one or more
  * @param fusion has a weight for each
  */
-record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Node {
+record FuseNode(Options options, List<Node> nodes, Fusion fusion, PendingCandidates pending)
+    implements Node {
   @Override
   public void rank(Consumer<Ranking> then) {
     var lists = new TreeMap<Integer, Ranking>();
@@ -24,7 +26,7 @@ record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Nod
           .rank(list -> {
             lists.put(position, asFused(nodes.get(position), list));
             if (lists.size() == nodes.size()) {
-              then.accept(fused(List.copyOf(lists.values())));
+              fuse(List.copyOf(lists.values()), then);
             }
           });
     }
@@ -38,15 +40,22 @@ record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Nod
         : list;
   }
 
-  private Ranking fused(List<Ranking> lists) {
+  private void fuse(List<Ranking> lists, Consumer<Ranking> then) {
     var inputs = new ArrayList<Fusion.Input>();
-    boolean cut = false;
+    boolean cut = lists.stream().anyMatch(Ranking::cut);
     for (Ranking list : lists) {
-      cut |= list.cut();
+
       Fusion.Extent extent = list.cut() ? Fusion.Extent.BEST : nodes.get(inputs.size()).extent();
       inputs.add(new Fusion.Input(list.hits(), extent));
     }
-    List<Candidate> hits = fusion.fuse(inputs);
+    if (nodes.stream().anyMatch(PendingCandidates::areMissedBy)) {
+      pending.fuse(fusion, nodes, inputs, hits -> then.accept(ranking(hits, cut)));
+    } else {
+      then.accept(ranking(fusion.fuse(inputs), cut));
+    }
+  }
+
+  private Ranking ranking(List<Candidate> hits, boolean cut) {
     hits.removeIf(hit -> !options.admits(hit));
     return new Ranking(hits, cut).first(options.candidates()).reportedAs(options.name());
   }

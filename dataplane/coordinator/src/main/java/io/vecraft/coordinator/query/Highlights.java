@@ -91,6 +91,14 @@ final class Highlights {
     return fields.stream().map(Field::path).toList();
   }
 
+  /** The parts of the metadata that hold them. */
+  List<FieldPath> fetched() {
+    return paths().stream()
+        .flatMap(path -> path.asTextField().stream())
+        .map(FieldPath::beforeSteps)
+        .toList();
+  }
+
   /** The passages of one record: field by field, the best first. */
   List<Passage> of(byte[] metadata) {
     var passages = new ArrayList<Passage>();

@@ -24,7 +24,10 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
       CollectionDefinition collection,
       Place place,
       TreeState tree) {
-    int asked = place.atMost(request.getPassages(), QueryLimits.HIT_PASSAGES_MAX, "passages");
+    int asked =
+        request.hasByPassage()
+            ? request.getPassages()
+            : place.atMost(request.getPassages(), QueryLimits.HIT_PASSAGES_MAX, "passages");
     if (!TextFields.hasPassages(collection)) {
       if (asked > 0) {
         tree.warn(
@@ -48,6 +51,10 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
                 collection.getTextFieldsOrDefault(
                     TextFields.DEFAULT,
                     TextField.newBuilder().setRevision(TextFields.revision(collection)).build()));
+    choice.setOnlyMatching(request.hasByPassage());
+    if (request.getByPassage().hasMinScore() && vector.isPresent()) {
+      choice.setMinScore(request.getByPassage().getMinScore());
+    }
     return limit == 0
         ? Optional.empty()
         : Optional.of(new HitPassages(choice.build(), vector, texts));

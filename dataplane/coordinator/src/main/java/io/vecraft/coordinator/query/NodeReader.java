@@ -238,7 +238,8 @@ final class NodeReader {
     return new FuseNode(
         root && !cuts ? options.giving(QueryLimits.CANDIDATES_MAX) : over(node, options, below),
         below,
-        fusion);
+        fusion,
+        new PendingCandidates(Embedding.serving(definition).name(), tree.rounds()));
   }
 
   /** Without a number of its own, a node gives as many records as the longest list below it. */

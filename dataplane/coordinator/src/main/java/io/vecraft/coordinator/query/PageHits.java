@@ -75,7 +75,9 @@ final class PageHits {
                 new Highlights(request.getHighlight(), texts(), collection, place.at("highlight")))
             : Optional.empty();
     for (int i = 0; i < request.getHighlight().getFieldsCount(); i++) {
-      tree.names(highlights.orElseThrow().paths().get(i), place.at("highlight").at("fields").at(i));
+      tree.names(
+          highlights.orElseThrow().paths().get(i).asTextField().getLast(),
+          place.at("highlight").at("fields").at(i));
     }
     this.distanceTo =
         request.hasDistanceTo()
@@ -88,7 +90,7 @@ final class PageHits {
     }
     this.collection = collection;
     this.passages =
-        request.hasPassages() || TextFields.hasPassages(collection)
+        request.hasPassages() || TextFields.showsPassages(collection)
             ? HitPassages.of(request, texts(), collection, place.at("passages"), tree)
             : Optional.empty();
   }
@@ -153,10 +155,11 @@ final class PageHits {
         FetchTask.newBuilder()
             .setMetadata(metadata || highlights.isPresent())
             .setVectors(request.getInclude().getVector())
-            .setOnlyLargeCount(onlyLargeCount);
+            .setOnlyLargeCount(onlyLargeCount)
+            .setWithoutText(request.hasByPassage());
     if (!metadata || !fields.isEmpty()) {
       for (FieldPath field :
-          Iterables.concat(fields, highlights.map(Highlights::paths).orElse(List.of()))) {
+          Iterables.concat(fields, highlights.map(Highlights::fetched).orElse(List.of()))) {
         task.addFieldsBuilder().addAllKeys(field.keys());
       }
     }

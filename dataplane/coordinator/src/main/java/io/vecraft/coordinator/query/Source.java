@@ -2,6 +2,7 @@ package io.vecraft.coordinator.query;
 
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.vector.Metric;
+import io.vecraft.proto.query.Options;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.storage.read.WireFilters;
@@ -24,6 +25,7 @@ final class Source implements Node, Listing {
   private final Search search;
   private final TreeState tree;
   private boolean hasFound;
+  private long pending;
 
   Source(Options options, Search search, TreeState tree) {
     this.options = options;
@@ -44,6 +46,11 @@ final class Source implements Node, Listing {
 
   private Optional<Metric> metric() {
     return search instanceof VectorSearch nearest ? nearest.vector().metric() : Optional.empty();
+  }
+
+  /** The records that its last search has missed, because they wait for their vectors. */
+  long pending() {
+    return pending;
   }
 
   /** Whether a shard has returned a record so far. */
@@ -71,6 +78,12 @@ final class Source implements Node, Listing {
         results -> {
           List<Candidate> hits = Candidate.merged(results, options.name(), metric());
           hasFound |= !hits.isEmpty();
+          if (only.isEmpty()) {
+            pending = 0;
+            for (TaskResult result : results) {
+              pending += result.getRanked().getPending();
+            }
+          }
           hits.removeIf(hit -> !options.admits(hit));
           boolean cut = hits.size() >= limit;
           if (!tree.examples().isEmpty()) {

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 
 /** One tree on its way through the steps: sources, fusion, order, groups, offset, k. */
 final class TreeRun {
+  private final QueryTree asked;
   private final QueryTree request;
   private final Place place;
   private final TreeState tree;
@@ -33,8 +34,12 @@ final class TreeRun {
   private Optional<String> nextId = Optional.empty();
 
   /** Checks the tree at that place; no shard is asked. */
-  TreeRun(QueryTree request, CollectionState collection, Place place, Rounds rounds) {
-    this.request = request;
+  TreeRun(QueryTree asked, CollectionState collection, Place place, Rounds rounds) {
+    this.asked = asked;
+    this.request =
+        asked.hasByPassage()
+            ? PassageRanking.ofRecords(asked, collection.getDefinition(), place)
+            : asked;
     this.place = place;
     this.tree = new TreeState(rounds);
     this.end = checkedEnd(request, place);
@@ -334,13 +339,28 @@ final class TreeRun {
       if (!source.hasFound() && source.search() instanceof TextSearch text) {
         text.query()
             .getFieldsList()
-            .forEach(field -> tree.names(FieldPath.parse(field.getField()), place.at("query")));
+            .forEach(field ->
+                tree.names(
+                    FieldPath.parse(field.getField()).asTextField().getLast(), place.at("query")));
       }
     }
     return tree.fields();
   }
 
   List<Warning> warnings() {
+    long pending = 0;
+    for (Source source : sources) {
+      pending = Math.max(pending, source.pending());
+    }
+    if (pending > 0) {
+      tree.warn(
+          Warning.VECTORS_PENDING,
+          place.at("query"),
+          pending == 1
+              ? "1 record waits for its vectors, and is found only by its words"
+              : "%d records wait for their vectors, and are found only by their words"
+                  .formatted(pending));
+    }
     return tree.warnings();
   }
 
@@ -352,6 +372,9 @@ final class TreeRun {
   QueryPage page(long bytesBefore) {
     QueryPage.Builder builder = tree.newPage();
     hits.addTo(builder, bytesBefore);
+    if (asked.hasByPassage()) {
+      PassageRanking.cut(builder, asked);
+    }
     facets.addTo(builder);
     nextId.ifPresent(builder::setNextId);
     QueryPage page = builder.build();

@@ -7,9 +7,11 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ShardDescription;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.StandbyProgress;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
@@ -88,7 +90,14 @@ final class CollectionDescriber {
           new ShardDescription(
               placement.getShard(), placement.getPartition(), placement.getEpoch(), replicas));
     }
-    return new CollectionDescription(collection, records, shards, warnings);
+    return new CollectionDescription(collection, records, shards, warnings)
+        .withPending(
+            StandbyProgress.newBuilder()
+                .setMissing(
+                    cluster
+                        .replicas()
+                        .pending(collection, Embedding.serving(collection.getDefinition())))
+                .build());
   }
 
   /** Empty for a replica in another process that does not answer. */

@@ -2,6 +2,7 @@ package io.vecraft.coordinator.read;
 
 import io.vecraft.coordinator.Warning;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.StandbyProgress;
 import java.util.List;
 
 /**
@@ -54,4 +55,20 @@ public record CollectionDescription(
       boolean compacting,
       String layout,
       String quantization) {}
+
+  /** The records that wait for the vectors of their texts. */
+  public StandbyProgress pending() {
+    return state.getDefinition().getPending();
+  }
+
+  public CollectionDescription withPending(StandbyProgress pending) {
+    var definition = state.getDefinition().toBuilder().setPending(pending);
+    return new CollectionDescription(
+        state.toBuilder()
+            .setDefinition(pending.getMissing() > 0 ? definition : definition.clearPending())
+            .build(),
+        records,
+        shards,
+        warnings);
+  }
 }

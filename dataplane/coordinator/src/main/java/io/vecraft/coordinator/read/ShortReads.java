@@ -1,7 +1,6 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.coordinator.query.QueryLimits;
-import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryNode;
 import io.vecraft.proto.query.QueryTree;
@@ -37,15 +36,19 @@ final class ShortReads {
   static boolean isShort(ReadPlan plan, QuerySpec query) {
     // The filter of a role may make a search scan, as that of a request may.
     if (plan.isRemote()
-        || plan.collection().getDefinition().hasEmbeddingColumn()
-        || TextFields.hasPassages(plan.collection().getDefinition())
         || query.trees().size() != 1
         || query.options().aliases().filterIn(plan.collection()).isPresent()) {
       return false;
     }
     QueryTree tree = query.trees().getFirst();
     QueryTree.Builder others = tree.toBuilder().clearQuery().clearK().clearOffset();
-    others.clearInclude().clearFields().clearDistanceTo().clearShortFirstPage();
+    others
+        .clearInclude()
+        .clearFields()
+        .clearDistanceTo()
+        .clearShortFirstPage()
+        .clearPassages()
+        .clearByPassage();
     int least =
         tree.getShortFirstPage() && tree.getOffset() == 0 ? 0 : QueryLimits.CANDIDATES_DEFAULT;
     long depth = Math.max((long) tree.getK() + tree.getOffset(), least);

@@ -134,7 +134,7 @@ public interface CollectionAdmin {
   LevelGate levels();
 
   /** Fills standby embeddings. */
-  StandbyWriter standby();
+  FillWriter standby();
 
   /**
    * A collection that exists.

@@ -60,7 +60,7 @@ final class CollectionWriter {
   Created create(WriteContext context, Creation creation) {
     CollectionDefinition complete = creation.complete();
     Catalog catalog = cluster.catalogs().current();
-    if (catalog.featureLevel() < FeatureLevels.SUPPORTED) {
+    if (catalog.featureLevel() < FeatureLevels.DOCUMENTS) {
       catalog = cluster.catalogs().refresh();
     }
     // A repeated creation raises no level, so that the way back to an earlier release stays open.
@@ -136,7 +136,7 @@ final class CollectionWriter {
           ErrorCode.COLLECTION_EXISTS,
           "collection %s exists with another definition: it differs in %s"
                   .formatted(wanted.getName(), String.join(", ", differences))
-              + (!present.getEmbeddingJson().isEmpty()
+              + ((!present.getEmbeddingJson().isEmpty() || present.getDimension() == 0)
                       && !wanted.getEmbeddingJson().isEmpty()
                       && differences.stream().anyMatch(one -> one.startsWith("embedding"))
                   ? "; to change the model, set standby_embedding (prepare_embedding in Python)"

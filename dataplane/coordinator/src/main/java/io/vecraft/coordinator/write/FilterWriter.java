@@ -461,7 +461,7 @@ final class FilterWriter {
         && NamedVectors.find(patch.vectors(), NamedVectors.DEFAULT).isPresent()) {
       return true;
     }
-    return !collection.getDefinition().getEmbeddingJson().isEmpty() && patch.touchesText();
+    return Embedding.isComputed(collection.getDefinition()) && patch.touchesText();
   }
 
   /** An estimate of the vectors of a patch's text in passages, by which patches are divided. */

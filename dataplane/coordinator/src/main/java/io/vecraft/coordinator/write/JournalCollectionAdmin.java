@@ -19,7 +19,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   private final CollectionWriter collections;
   private final LevelRaiser levels;
   private final NameSwap names;
-  private final StandbyWriter standby;
+  private final FillWriter standby;
   private final AliasWriter aliases;
   private final AccessWriter keys;
   private final ClusterWriter cluster;
@@ -28,7 +28,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
     this.levels = new LevelRaiser(access, nodes);
     var system = new SystemAppender(access, guard, levels);
     this.collections = new CollectionWriter(access, system, levels);
-    this.standby = new StandbyWriter(access, levels, collections);
+    this.standby = new FillWriter(access, levels, collections);
     this.names = new NameSwap(access, system, collections);
     this.aliases = new AliasWriter(access, system, collections);
     this.keys = new AccessWriter(access, system);
@@ -99,7 +99,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   }
 
   @Override
-  public StandbyWriter standby() {
+  public FillWriter standby() {
     return standby;
   }
 }

@@ -5,6 +5,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.journal.api.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ public final class JournalWritePath implements WritePath {
   private final FilterWriter filtered;
   private final OrderedWriter ordered;
   private final RequestIdGuard guard;
+  private final LevelGate levels;
 
   /**
    * A write path.
@@ -32,6 +34,7 @@ public final class JournalWritePath implements WritePath {
       int versionsMax,
       int metadataBytesMax) {
     this.guard = guard;
+    this.levels = admin.levels();
     var limits =
         new WriteLimits(
             new VersionLimit(cluster, versionsMax),
@@ -126,6 +129,19 @@ public final class JournalWritePath implements WritePath {
         context,
         context.digest(RequestDigest.ofTransaction(operations)),
         () -> transactions.write(context, operations, ack));
+  }
+
+  @Override
+  public boolean takesPending(WriteContext context) {
+    try {
+      levels.require(context, FeatureLevels.PENDING);
+      return true;
+    } catch (VecraftException e) {
+      if (e.code() != ErrorCode.CONFLICT) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private static void requireSome(int items, String list) {

@@ -45,4 +45,9 @@ public interface WritePath {
    * operation as its field, and nothing is applied.
    */
   WriteAnswer transaction(WriteContext context, List<TransactionOperation> operations, Ack ack);
+
+  /** Whether all processes of the cluster know records that wait for their vectors. */
+  default boolean takesPending(WriteContext context) {
+    return false;
+  }
 }

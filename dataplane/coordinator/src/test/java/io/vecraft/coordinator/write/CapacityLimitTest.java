@@ -169,18 +169,21 @@ class CapacityLimitTest {
     var values =
         Map.of(
             "a",
-            new StandbyWriter.Filled(
+            new FillWriter.Filled(
                 "apple",
                 Standby.of(texts.getDefinition())
                     .orElseThrow()
                     .own(WireBytes.of(new float[] {1}))));
-    StandbyWriter writer = cluster.admin.standby();
+    FillWriter writer = cluster.admin.standby();
 
     cluster.resources = List.of(new ResourceUse(Resource.MEMORY, 8 * GIB, 7 * GIB, 8 * GIB));
-    refused(ErrorCode.BACK_PRESSURE, "memory", () -> writer.attach(texts, 0, values));
-    assertThat(writer.countMissing(texts, 0)).isOne();
+    refused(
+        ErrorCode.BACK_PRESSURE,
+        "memory",
+        () -> writer.attach(FillTarget.of(texts).getLast(), 0, values));
+    assertThat(writer.countMissing(FillTarget.of(texts).getLast(), 0)).isOne();
     cluster.resources = List.of();
-    writer.attach(texts, 0, values);
-    assertThat(writer.countMissing(texts, 0)).isZero();
+    writer.attach(FillTarget.of(texts).getLast(), 0, values);
+    assertThat(writer.countMissing(FillTarget.of(texts).getLast(), 0)).isZero();
   }
 }

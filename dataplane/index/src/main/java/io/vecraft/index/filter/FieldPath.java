@@ -66,6 +66,28 @@ public record FieldPath(List<String> keys, List<Step> steps) {
     }
   }
 
+  /**
+   * The paths that a text field of this name reads: itself, and then, if it has keys that end in
+   * {@code []}, the path through the elements of those arrays.
+   */
+  public List<FieldPath> asTextField() {
+    var plain = new ArrayList<String>();
+    var each = new ArrayList<Step>();
+    for (String key : keys) {
+      int end = key.length();
+      for (; key.startsWith("[]", end - 2) && each.size() < KEYS_MAX; end -= 2) {
+        each.add(new Step(plain.size() + 1, Step.EACH));
+      }
+      plain.add(key.substring(0, end));
+    }
+    return each.isEmpty() ? List.of(this) : List.of(this, new FieldPath(plain, each));
+  }
+
+  /** The path of the first array that it steps into, or itself. */
+  public FieldPath beforeSteps() {
+    return steps.isEmpty() ? this : new FieldPath(keys.subList(0, steps.getFirst().after));
+  }
+
   /** This path, continued by a key. */
   public FieldPath key(String key) {
     return new FieldPath(Stream.concat(keys.stream(), Stream.of(key)).toList(), steps);

@@ -11,8 +11,8 @@ import java.io.IOException;
  * @param path may have steps
  * @param visitor takes each value
  */
-record PathWalk(FieldPath path, Visitor visitor) {
-  interface Visitor {
+public record PathWalk(FieldPath path, Visitor visitor) {
+  public interface Visitor {
     /** The parser stands on the first token of a value, and is left on its last. */
     void value(JsonParser parser) throws IOException;
   }
@@ -22,7 +22,7 @@ record PathWalk(FieldPath path, Visitor visitor) {
    *
    * @throws IllegalArgumentException when it is not JSON
    */
-  void walk(byte[] metadataJson) {
+  public void walk(byte[] metadataJson) {
     try (JsonParser parser = FieldWalker.JSON.createParser(metadataJson)) {
       parser.nextToken();
       value(parser, 0, 0);

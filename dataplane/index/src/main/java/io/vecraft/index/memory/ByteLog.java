@@ -131,15 +131,25 @@ public final class ByteLog implements Releasable, AutoCloseable {
     }
   }
 
+  /** Copies a part of the entry at {@code position}, from its byte {@code from}. */
+  public void copy(long position, int from, byte[] into, int start, int length) {
+    Objects.checkFromIndexSize(from, length, length(position));
+    copyOut(position + LENGTH_BYTES + from, into, start, length);
+  }
+
   private void copyOut(long position, byte[] into) {
-    Objects.checkFromIndexSize(position, into.length, size);
+    copyOut(position, into, 0, into.length);
+  }
+
+  private void copyOut(long position, byte[] into, int start, int length) {
+    Objects.checkFromIndexSize(position, length, size);
     int done = 0;
-    while (done < into.length) {
+    while (done < length) {
       MemorySegment chunk = bytes.segment(position + done);
       long offset = bytes.offset(position + done);
-      int part = (int) Math.min(into.length - done, chunk.byteSize() - offset);
+      int part = (int) Math.min(length - done, chunk.byteSize() - offset);
       bytes.verifyRange(position + done, part);
-      MemorySegment.copy(chunk, ValueLayout.JAVA_BYTE, offset, into, done, part);
+      MemorySegment.copy(chunk, ValueLayout.JAVA_BYTE, offset, into, start + done, part);
       done += part;
     }
   }

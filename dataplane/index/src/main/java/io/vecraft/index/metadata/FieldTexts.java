@@ -3,9 +3,8 @@ package io.vecraft.index.metadata;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.vecraft.index.filter.FieldPath;
-import io.vecraft.index.filter.FieldWalker;
+import io.vecraft.index.filter.PathWalk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,45 +18,31 @@ import java.util.List;
 public record FieldTexts(List<String> texts, boolean array) {
   private static final FieldTexts NONE = new FieldTexts(List.of(), false);
 
-  /** Reads a JSON object in UTF-8. As in filters, the path walks objects only. */
+  /**
+   * Reads a JSON object in UTF-8, by the paths of a {@linkplain FieldPath#asTextField text field}.
+   */
   public static FieldTexts of(byte[] metadata, FieldPath field) {
-    try (JsonParser parser = FieldWalker.JSON.createParser(metadata)) {
-      parser.nextToken();
-      for (String key : field.keys()) {
-        if (!enter(parser, key)) {
-          return NONE;
-        }
-      }
-      if (!parser.isExpectedStartArrayToken()) {
-        return parser.hasToken(JsonToken.VALUE_STRING)
-            ? new FieldTexts(List.of(parser.getText()), false)
-            : NONE;
-      }
-      var texts = new ArrayList<String>();
-      while (parser.nextToken() != JsonToken.END_ARRAY) {
-        texts.add(parser.hasToken(JsonToken.VALUE_STRING) ? parser.getText() : "");
-        parser.skipChildren();
-      }
-      return new FieldTexts(texts, true);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    var found = new ArrayList<FieldTexts>();
+    for (FieldPath path : field.asTextField()) {
+      new PathWalk(path, parser -> found.add(value(parser, !path.steps().isEmpty())))
+          .walk(metadata);
     }
+    return new FieldTexts(
+        found.stream().flatMap(one -> one.texts.stream()).toList(),
+        found.stream().anyMatch(FieldTexts::array));
   }
 
-  /**
-   * Moves from the start of an object to the value of a key, if there is such an object and key.
-   */
-  private static boolean enter(JsonParser parser, String key) throws IOException {
-    if (!parser.isExpectedStartObjectToken()) {
-      return false;
+  private static FieldTexts value(JsonParser parser, boolean inArray) throws IOException {
+    if (!parser.isExpectedStartArrayToken()) {
+      return parser.skipChildren().hasToken(JsonToken.VALUE_STRING)
+          ? new FieldTexts(List.of(parser.getText()), inArray)
+          : NONE;
     }
-    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-      parser.nextToken();
-      if (name.equals(key)) {
-        return true;
-      }
+    var texts = new ArrayList<String>();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      texts.add(parser.hasToken(JsonToken.VALUE_STRING) ? parser.getText() : "");
       parser.skipChildren();
     }
-    return false;
+    return new FieldTexts(texts, true);
   }
 }

@@ -24,6 +24,9 @@ sealed interface Chain permits FilterChain, WordChain {
 
   int position();
 
+  /** As {@link Piece#start()}. */
+  int start();
+
   /** As {@link Piece#length()}. Pairs overlap, so the next one is at the next position. */
   int length();
 

@@ -121,6 +121,11 @@ final class FilterChain implements Chain {
   }
 
   @Override
+  public int start() {
+    return offset.startOffset();
+  }
+
+  @Override
   public Piece piece() {
     return new Piece(
         term.toString(),

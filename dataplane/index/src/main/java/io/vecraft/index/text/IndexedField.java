@@ -12,9 +12,14 @@ public record IndexedField(FieldPath path, Analysis analysis, boolean spellings)
     this(path, analysis, false);
   }
 
+  /** Whether it is the field whose passages hits show. */
+  public boolean isText() {
+    return path.equals(TextOutline.TEXT);
+  }
+
   /** Checkpoints store this text, and an index is rebuilt if it differs. */
   @Override
   public String toString() {
-    return path + " (" + analysis + (spellings ? ", spellings)" : ")");
+    return path.asTextField().getLast() + " (" + analysis + (spellings ? ", spellings)" : ")");
   }
 }

@@ -1,73 +1,202 @@
 package io.vecraft.index.text;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.IntPredicate;
-import java.util.function.Predicate;
+import java.util.Optional;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.jspecify.annotations.Nullable;
 
-/** Scores the passages of one text by a query's words, and marks these. Safe for concurrent use. */
+/**
+ * Scores the passages of one text after another by a query's words, and marks these. For one
+ * thread.
+ */
 public final class PassageWords {
   private static final double K1 = 1.2;
   private static final double B = 0.75;
 
   private final Analysis analysis;
   private final Highlighter highlighter;
-  private final int[] terms;
   private final boolean hasGroups;
+  private final TextOutline outline = new TextOutline();
+  private final WordPlaces places;
+  private final Map<LeafReaderContext, Map<String, Cursor>> cursors = new IdentityHashMap<>(2);
+
+  /** The text of the record while its places are unknown. */
+  private Optional<String> unanalysed = Optional.empty();
+
+  private static final class Cursor {
+    final TermsEnum terms;
+    @Nullable PostingsEnum postings;
+
+    Cursor(TermsEnum terms) {
+      this.terms = terms;
+    }
+
+    /** The one term of a {@link PlaceFields} field at a document. */
+    Optional<PostingsEnum> at(int document) throws IOException {
+      if (!terms.seekExact(PlaceFields.TERM)) {
+        return Optional.empty();
+      }
+      postings = terms.postings(postings, PostingsEnum.PAYLOADS);
+      return postings.advance(document) == document ? Optional.of(postings) : Optional.empty();
+    }
+  }
+
+  private interface Frequencies {
+    void visit(int passage, int term, int count);
+  }
 
   public PassageWords(Analysis analysis, List<String> queries, List<TermGroup> groups) {
     this.analysis = analysis;
     this.highlighter = new Highlighter(analysis, queries, groups, 1, Integer.MAX_VALUE);
-    this.terms =
-        queries.stream()
-            .flatMap(query -> analysis.rankingTerms(query).stream())
-            .mapToInt(TermHashes::of)
-            .sorted()
-            .toArray();
     this.hasGroups = !groups.isEmpty();
+    this.places =
+        new WordPlaces(
+            queries.stream().flatMap(query -> analysis.rankingTerms(query).stream()).toList(),
+            groups);
   }
 
-  /** BM25 among these passages, so a word that the whole text is about counts little. */
-  public float[] scores(List<String> passages) {
-    int[] lengths = new int[passages.size()];
-    var postings = new TreeMap<Integer, Map<Integer, Integer>>();
-    for (int i = 0; i < lengths.length; i++) {
-      int[] hashes = TermHashes.of(analysis, passages.get(i));
-      lengths[i] = hashes.length;
-      IntPredicate grouped = grouped(passages.get(i));
-      for (int at = 0; at < hashes.length; at++) {
-        if (Arrays.binarySearch(terms, hashes[at]) >= 0 || grouped.test(at)) {
-          postings.computeIfAbsent(hashes[at], _ -> new HashMap<>()).merge(i, 1, Integer::sum);
+  /** Whether the index may have the places of a record with metadata of this size. */
+  public static boolean mayBeIndexed(int bytes) {
+    return bytes > PlaceFields.LENGTH_MIN;
+  }
+
+  /** Moves to a row by the index alone; false if that has no places of it. */
+  public boolean moveTo(TextView view, IndexedField field, int row, Runnable check) {
+    List<LeafReaderContext> leaves = view.reader().leaves();
+    LeafReaderContext leaf = leaves.get(ReaderUtil.subIndex(row, leaves));
+    int document = row - leaf.docBase;
+    return TextView.unchecked(() -> {
+      Optional<PostingsEnum> entries = cursor(leaf, PlaceFields.OUTLINE).at(document);
+      if (entries.isPresent()) {
+        outline.read(entries.get());
+        places.read(
+            cursor(leaf, view.names(field).terms()).terms,
+            document,
+            cursor(leaf, PlaceFields.OFFSETS).at(document),
+            check);
+        unanalysed = Optional.empty();
+      }
+      return entries.isPresent();
+    });
+  }
+
+  /** Moves to a record by reading its whole text. */
+  public void moveTo(byte[] metadata, Runnable check) {
+    unanalysed = Optional.of(outline.read(metadata, check));
+  }
+
+  private Cursor cursor(LeafReaderContext leaf, String field) {
+    return cursors
+        .computeIfAbsent(leaf, _ -> new HashMap<>())
+        .computeIfAbsent(
+            field,
+            _ ->
+                new Cursor(
+                    TextView.unchecked(() -> Terms.getTerms(leaf.reader(), field).iterator())));
+  }
+
+  public TextOutline outline() {
+    return outline;
+  }
+
+  /** BM25 among the passages of the text, so a word that all of it is about counts little. */
+  public void score(Spans passages, float[] scores) {
+    int count = passages.count();
+    Arrays.fill(scores, 0, count, 0);
+    if (count < 2) {
+      return;
+    }
+    if (unanalysed.isPresent()) {
+      try {
+        places.read(analysis, unanalysed.get());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      unanalysed = Optional.empty();
+    }
+    double[] weights = new double[places.terms()];
+    forEach(passages, (_, term, _) -> weights[term]++);
+    Arrays.setAll(
+        weights, term -> Math.log(1 + (count - weights[term] + 0.5) / (weights[term] + 0.5)));
+    double average = (double) passages.end(count - 1) / count;
+    forEach(
+        passages,
+        (i, term, frequency) ->
+            scores[i] +=
+                (float)
+                    (weights[term]
+                        * frequency
+                        / (frequency
+                            + K1 * (1 - B + B * (passages.end(i) - passages.start(i)) / average))));
+  }
+
+  private void forEach(Spans passages, Frequencies visitor) {
+    int[] counts = new int[places.terms()];
+    for (int passage = 0, next = 0; passage < passages.count(); passage++) {
+      int first = next;
+      for (int end = passages.end(passage);
+          next < places.size() && places.offset(next) < end;
+          next++) {
+        counts[places.term(next)]++;
+      }
+      for (int i = first; i < next; i++) {
+        int term = places.term(i);
+        if (counts[term] > 0) {
+          visitor.visit(passage, term, counts[term]);
+          counts[term] = 0;
         }
       }
     }
-    double average = Arrays.stream(lengths).average().orElse(1);
-    float[] scores = new float[lengths.length];
-    for (Map<Integer, Integer> counts : postings.values()) {
-      double idf = Math.log(1 + (lengths.length - counts.size() + 0.5) / (counts.size() + 0.5));
-      counts.forEach((i, count) ->
-          scores[i] += (float) (idf * count / (count + K1 * (1 - B + B * lengths[i] / average))));
-    }
-    return scores;
   }
 
-  /** Tests a term by its index. Prefixes and synonyms need the words themselves. */
-  private IntPredicate grouped(String passage) {
-    if (!hasGroups) {
-      return _ -> false;
+  /** The start and the end of each of the words in the passage at an offset, in code points. */
+  public List<Integer> ranges(String passage, int start) {
+    if (places.terms() == 0) {
+      return List.of();
     }
-    List<Piece> pieces = analysis.pieces(passage);
-    Predicate<Piece> grouped = highlighter.inGroups(List.of(pieces));
-    return at -> grouped.test(pieces.get(at));
-  }
-
-  /** The start and the end of each of the words in a passage, in code points. */
-  public List<Integer> ranges(String passage) {
-    return highlighter.passages(List.of(passage)).stream()
+    return highlighter
+        .passages(
+            List.of(hasGroups || unanalysed.isPresent() ? passage : nearPlaces(passage, start)))
+        .stream()
         .flatMap(found -> found.ranges().stream().map(at -> found.start() + at))
         .toList();
+  }
+
+  /**
+   * Blanks the other words, which need no analysis. A number keeps its neighbours, such as its
+   * unit.
+   */
+  private String nearPlaces(String passage, int start) {
+    int[] text = passage.codePoints().toArray();
+    int[] kept = new int[text.length];
+    Arrays.fill(kept, ' ');
+    for (int i = 0, to = 0; i < places.size(); i++) {
+      int at = places.offset(i) - start;
+      if (at >= to && at < text.length) {
+        int from = at;
+        while (from > 0 && !separates(text, from - 1)) {
+          from--;
+        }
+        for (to = at + 1; to < text.length && !separates(text, to); ) {
+          to++;
+        }
+        System.arraycopy(text, from, kept, from, to - from);
+      }
+    }
+    return new String(kept, 0, kept.length);
+  }
+
+  private static boolean separates(int[] text, int at) {
+    return text[at] == ' ' && at > 0 && Character.isLetter(text[at - 1]);
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.index.text;
 
+import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldWalker;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,16 +21,22 @@ final class RowDocuments {
   private static final FieldType ENDED = type(IndexOptions.DOCS, true);
 
   private final FieldWalker walker;
+  private final List<Integer> slotOfPath = new ArrayList<>();
   private final List<Slot> slots = new ArrayList<>();
 
   /**
    * @param sums the statistics of each field after the rows that are indexed already
    */
   RowDocuments(List<IndexedField> fields, List<FieldStatistics> sums) {
-    walker = new FieldWalker(fields.stream().map(IndexedField::path).toList());
+    List<FieldPath> paths = new ArrayList<>();
     for (int slot = 0; slot < fields.size(); slot++) {
       slots.add(new Slot(fields.get(slot), FieldNames.of(slot), sums.get(slot)));
+      for (FieldPath path : fields.get(slot).path().asTextField()) {
+        paths.add(path);
+        slotOfPath.add(slot);
+      }
     }
+    walker = new FieldWalker(paths);
   }
 
   /** The document of the next row; valid until the next call. */
@@ -38,7 +45,7 @@ final class RowDocuments {
     List<List<String>> endedTexts = texts(ended);
     List<IndexableField> document = new ArrayList<>();
     for (int slot = 0; slot < slots.size(); slot++) {
-      slots.get(slot).addTo(document, addedTexts.get(slot), endedTexts.get(slot));
+      slots.get(slot).addTo(document, added, addedTexts.get(slot), endedTexts.get(slot));
     }
     return document;
   }
@@ -54,7 +61,7 @@ final class RowDocuments {
     }
   }
 
-  private static FieldType type(IndexOptions options, boolean omitNorms) {
+  static FieldType type(IndexOptions options, boolean omitNorms) {
     var type = new FieldType();
     type.setIndexOptions(options);
     type.setOmitNorms(omitNorms);
@@ -68,6 +75,7 @@ final class RowDocuments {
     private final TokenBuffer added = new TokenBuffer();
     private final TokenBuffer changed = new TokenBuffer();
     private final @Nullable TokenBuffer spellings;
+    private final @Nullable PlaceFields places;
     private long documents;
     private long tokens;
 
@@ -75,16 +83,28 @@ final class RowDocuments {
       this.analysis = field.analysis();
       this.spellings = field.spellings() ? new TokenBuffer() : null;
       this.names = names;
+      this.places = field.isText() ? new PlaceFields() : null;
       this.documents = sums.documents();
       this.tokens = sums.tokens();
     }
 
-    void addTo(List<IndexableField> document, List<String> addedTexts, List<String> endedTexts) {
-      added.fill(analysis, addedTexts, spellings);
+    void addTo(
+        List<IndexableField> document,
+        byte[] metadata,
+        List<String> addedTexts,
+        List<String> endedTexts) {
+      if (places != null
+          && addedTexts.size() == 1
+          && addedTexts.getFirst().length() > PlaceFields.LENGTH_MIN) {
+        added.fill(analysis, addedTexts, spellings, places.offsetsIn(addedTexts.getFirst()));
+        places.addTo(document, metadata);
+      } else {
+        added.fill(analysis, addedTexts, spellings, _ -> {});
+      }
       TokenBuffer ended = added;
       if (!endedTexts.equals(addedTexts)) {
         ended = changed;
-        ended.fill(analysis, endedTexts, null);
+        ended.fill(analysis, endedTexts, null, _ -> {});
       }
       if (added.size() > 0) {
         document.add(new Field(names.terms(), added, TERMS));
@@ -105,7 +125,7 @@ final class RowDocuments {
   }
 
   /** Keeps the strings of each field; other values have no words. */
-  private static final class Strings implements FieldWalker.Sink {
+  private final class Strings implements FieldWalker.Sink {
     final List<List<String>> bySlot = new ArrayList<>();
 
     Strings(int slots) {
@@ -116,7 +136,7 @@ final class RowDocuments {
 
     @Override
     public void text(int slot, String value) {
-      bySlot.get(slot).add(value);
+      bySlot.get(slotOfPath.get(slot)).add(value);
     }
 
     @Override

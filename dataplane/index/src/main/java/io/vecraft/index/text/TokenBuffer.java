@@ -46,7 +46,8 @@ final class TokenBuffer extends TokenStream {
   }
 
   /** Takes the terms of the texts; a second buffer gets their spellings from the same pass. */
-  void fill(Analysis analysis, List<String> texts, @Nullable TokenBuffer spellings) {
+  void fill(
+      Analysis analysis, List<String> texts, @Nullable TokenBuffer spellings, Chain.Visitor also) {
     size = 0;
     if (spellings != null) {
       spellings.size = 0;
@@ -57,6 +58,7 @@ final class TokenBuffer extends TokenStream {
       analysis.analyse(
           text,
           chain -> {
+            also.token(chain);
             add(chain.term(), firstPosition + chain.position(), chain.length());
             if (spellings != null) {
               spellings.addSpelling(chain.spelling());

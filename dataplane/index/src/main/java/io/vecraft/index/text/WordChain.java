@@ -369,6 +369,11 @@ final class WordChain implements Chain {
   }
 
   @Override
+  public int start() {
+    return spelling.sourceStart(start);
+  }
+
+  @Override
   public Piece piece() {
     boolean stop =
         (kind == Kind.WORD || kind == Kind.PART) && rules.isStop(text.substring(start, end));

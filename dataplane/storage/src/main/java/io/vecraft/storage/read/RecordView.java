@@ -58,4 +58,9 @@ public record RecordView(
         ? embeddings.getFirst().getPassagesList()
         : List.of();
   }
+
+  /** Whether it waits for the vectors of its text in the serving embedding. */
+  public boolean isPending() {
+    return !embeddings.isEmpty() && embeddings.getFirst().getPending();
+  }
 }

@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -93,6 +94,11 @@ public interface ShardReader extends RecordReader {
   /** Vectors that every search scans because they wait for the graph; 0 in another process. */
   default int unlinkedVectors() {
     return 0;
+  }
+
+  /** The records that wait for the vectors of their texts, by column. It never blocks. */
+  default Map<String, Integer> pending() {
+    return Map.of();
   }
 
   /**

@@ -44,7 +44,7 @@ public enum VectorKind {
     if (vector.hasSparse()) {
       return Optional.of(SPARSE);
     }
-    if (vector.getPassagesCount() > 0) {
+    if (vector.getPassagesCount() > 0 || vector.getPending()) {
       return Optional.of(PASSAGES);
     }
     return vector.getMultiCount() > 0 ? Optional.of(MULTI) : Optional.empty();

@@ -108,6 +108,7 @@ final class NodeStates {
               .setCurrentFrom(currentFrom)
               .setTextOverloaded(textOverloaded)
               .setGraphOverloaded(graphOverloaded)
+              .putAllPending(reader.pending())
               .setCompacting(compacting);
       operationsApplied(reader, frontier)
           .ifPresent(operations -> {

@@ -3,6 +3,7 @@ package io.vecraft.storage.rpc;
 import io.vecraft.proto.storage.Position;
 import io.vecraft.proto.storage.ReplicaState;
 import io.vecraft.storage.read.ShardId;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -118,6 +119,10 @@ final class RemoteReplica {
 
   boolean isCompacting() {
     return compacting;
+  }
+
+  Map<String, Integer> pending() {
+    return lastState.getPendingMap();
   }
 
   boolean isTextOverloaded() {

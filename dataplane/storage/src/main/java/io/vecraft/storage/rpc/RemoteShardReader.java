@@ -35,6 +35,7 @@ import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import io.vecraft.storage.read.WireFilters;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -118,6 +119,11 @@ final class RemoteShardReader implements ShardReader {
   @Override
   public boolean isCompacting() {
     return replica.isCompacting();
+  }
+
+  @Override
+  public Map<String, Integer> pending() {
+    return replica.pending();
   }
 
   @Override

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.edge.embedding.HashingEmbedder;
-import io.vecraft.storage.read.PassageSplitter;
+import io.vecraft.index.text.PassageSplitter;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +48,7 @@ final class Embeddings {
     for (PassageSplitter.Span span :
         embedder
             .splitter(definition.at("/embedding/passages/tokens").asInt(), later)
-            .split(text, later)) {
+            .split(text, () -> {})) {
       ArrayNode vector =
           passages.addObject().put("start", span.start()).put("end", span.end()).putArray("vector");
       for (float number :

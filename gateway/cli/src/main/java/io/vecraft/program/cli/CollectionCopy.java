@@ -112,7 +112,7 @@ final class CollectionCopy {
       if (field.equals("id")) {
         ids.add(json.getText());
       }
-      hasVector |= field.equals("vector") || field.equals("vectors");
+      hasVector |= field.equals("vector") || field.equals("vectors") || field.equals("embed_later");
       json.skipChildren();
       if (field.equals("version")) {
         continue;

@@ -99,11 +99,14 @@ final class EmbeddingCommand implements Runnable {
     @Override
     protected int run(RestClient api, Output out) throws InterruptedException {
       ObjectNode settings = CollectionCommand.embedding(model, Optional.empty());
-      JsonNode present = describe(api).at("/embedding/passages");
+      JsonNode serving = describe(api).path("embedding");
+      JsonNode present = serving.path("passages");
       if (passages.isPresent()) {
         PassagesOption.set(settings, passages.get());
       } else if (settings.has("provider")
-          && (present.isObject() || settings.path("provider").asText().equals("onnx"))) {
+          && (present.isObject()
+              || !serving.isObject()
+              || settings.path("provider").asText().equals("onnx"))) {
         settings.putIfAbsent("passages", present.isObject() ? present : settings.booleanNode(true));
       }
       JsonNode started = set(api, STANDBY, settings);

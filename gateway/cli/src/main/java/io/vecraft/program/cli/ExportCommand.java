@@ -226,7 +226,8 @@ final class ExportCommand extends RecordsCommand {
               int start = (int) json.currentTokenLocation().getByteOffset();
               boolean hasVector = false;
               for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                hasVector |= name.equals("vector") || name.equals("vectors");
+                hasVector |=
+                    name.equals("vector") || name.equals("vectors") || name.equals("embed_later");
                 json.nextToken();
                 json.skipChildren();
               }

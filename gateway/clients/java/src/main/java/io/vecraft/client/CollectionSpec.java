@@ -95,7 +95,9 @@ public final class CollectionSpec {
     boolean adds =
         settings.containsKey("provider")
             && !settings.containsKey("passages")
-            && (present != null || getsPassages());
+            && (present != null
+                || !collection.details().containsKey("embedding")
+                || getsPassages());
     return changes()
         .set(
             "standby_embedding",

@@ -3,10 +3,11 @@ package io.vecraft.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A part of a record's text that has its own vector, as a search has chosen it.
+ * A part of a record's text as a search has chosen it.
  *
  * @param passage its text, its beginning, and the words of the query in it
  * @param line of its beginning, from 1
@@ -20,6 +21,14 @@ public record HitPassage(
     return passage.text();
   }
 
+  /**
+   * The heading above the words of the query, if the text is Markdown. It also names a slide or a
+   * sheet.
+   */
+  public Optional<String> heading() {
+    return LaterParts.heading(passage);
+  }
+
   static List<HitPassage> listOf(JsonNode passages) {
     if (passages.isEmpty()) {
       return List.of();
@@ -29,7 +38,7 @@ public record HitPassage(
       JsonNode page = one.path("page");
       all.add(
           new HitPassage(
-              Passage.of(one),
+              LaterParts.withHeading(Passage.of(one), one.path("heading").asText()),
               one.path("end").asInt(),
               one.path("line").asInt(),
               page.isNumber() ? OptionalInt.of(page.asInt()) : OptionalInt.empty(),

@@ -157,4 +157,39 @@ final class LaterParts {
   static Optional<String> nextId(SearchResponse response) {
     return response.hits() instanceof Hits all ? all.nextId : Optional.empty();
   }
+
+  /** The ranges of a passage, with its heading. */
+  private static final class Ranges extends AbstractList<Passage.Range> {
+    private final List<Passage.Range> ranges;
+    private final String heading;
+
+    Ranges(List<Passage.Range> ranges, String heading) {
+      this.ranges = ranges;
+      this.heading = heading;
+    }
+
+    @Override
+    public Passage.Range get(int index) {
+      return ranges.get(index);
+    }
+
+    @Override
+    public int size() {
+      return ranges.size();
+    }
+  }
+
+  static Passage withHeading(Passage passage, String heading) {
+    return heading.isEmpty()
+        ? passage
+        : new Passage(
+            passage.text(),
+            new Ranges(passage.ranges(), heading),
+            passage.startCodePoint(),
+            passage.element());
+  }
+
+  static Optional<String> heading(Passage passage) {
+    return passage.ranges() instanceof Ranges all ? Optional.of(all.heading) : Optional.empty();
+  }
 }

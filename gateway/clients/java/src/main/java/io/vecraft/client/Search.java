@@ -174,6 +174,11 @@ public final class Search extends PageOptions<Search> {
     return with("min_required_offset", Long.toString(version));
   }
 
+  /** Each hit is one passage, and its metadata lacks the whole text. */
+  public Search byPassage() {
+    return with("by_passage", true);
+  }
+
   /** Uses the standby embedding in place of the serving one. */
   public Search standby() {
     return with("standby", true);

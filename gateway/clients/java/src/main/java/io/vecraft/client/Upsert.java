@@ -85,6 +85,11 @@ public final class Upsert {
     return json.isEmpty() ? this : new Upsert(id, Fields.with(fields, "passages", json), metadata);
   }
 
+  /** A collection with passages then stores its text at once, and embeds it afterwards. */
+  public Upsert embedLater() {
+    return new Upsert(id, Fields.with(fields, "embed_later", true), metadata);
+  }
+
   /** Adds a field to the metadata. */
   public Upsert with(String name, @Nullable Object value) {
     return new Upsert(id, fields, Fields.with(metadata, name, value));

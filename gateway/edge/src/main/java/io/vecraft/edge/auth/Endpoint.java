@@ -217,7 +217,7 @@ public enum Endpoint {
   }
 
   /** Whether the call may turn a text into a vector; a new row counts as one that does. */
-  boolean mayEmbed() {
+  public boolean mayEmbed() {
     return switch (this) {
       case GET_RECORDS,
           SCROLL,

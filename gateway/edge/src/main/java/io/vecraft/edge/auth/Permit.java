@@ -6,9 +6,6 @@ import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.auth.Decision.Extent;
-import io.vecraft.edge.limits.RateLimiter;
-import io.vecraft.edge.limits.TenantCharge;
-import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -20,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -58,16 +56,17 @@ public final class Permit {
   private boolean passedOnCluster;
   private boolean byFilter;
   private @Nullable CallScope scope;
-  private Optional<TenantCharge> charge = Optional.empty();
-
-  /** By name, the embedding that the call relies on; of an alias, as it was first checked. */
-  private Map<String, String> embeddings = Map.of();
+  private BiConsumer<CollectionState, String> onTenant = (_, _) -> {};
 
   /** A permission that a step of a transaction needs on a name. */
   public record Need(String collection, Permission permission) {}
 
-  /** A check, with the id of its collection if the catalog had one. */
-  private record Passed(Need need, Decision decision, Optional<Long> id) {}
+  /** A check, with its collection if the catalog had one. */
+  private record Passed(Need need, Decision decision, Optional<CollectionState> state) {
+    Optional<Long> id() {
+      return state.map(CollectionState::getId);
+    }
+  }
 
   /** For a database without collections. */
   public Permit(Principal principal, Endpoint endpoint) {
@@ -89,13 +88,11 @@ public final class Permit {
     this.checked = endpoint.isPublic();
   }
 
-  /** Lets the call count towards the rate of its tenant. */
-  public synchronized void chargeTo(RateLimiter rates) {
-    charge = Optional.of(new TenantCharge(rates));
-  }
-
-  public synchronized Optional<TenantCharge> charge() {
-    return charge;
+  /**
+   * Sets what runs when the call of a tenant has passed for a collection. It may refuse the call.
+   */
+  public synchronized void onTenant(BiConsumer<CollectionState, String> listener) {
+    onTenant = listener;
   }
 
   public Principal principal() {
@@ -307,46 +304,13 @@ public final class Permit {
     return checked && !passed.isEmpty() ? passed.getFirst().decision().grant() : Optional.empty();
   }
 
-  /**
-   * Holds later reads and writes of the call to a collection with this {@link Embedding#key}. A
-   * name may stand for another collection by then: after a swap, or a drop and a creation.
-   *
-   * @throws VecraftException {@code unavailable} if the call has relied on other settings
-   */
-  public synchronized void relyOnEmbedding(String name, String settings) {
-    String before = embeddings.get(name);
-    if (before == null) {
-      remember(name, settings);
-      scope = null;
-    } else if (!before.equals(settings)) {
-      throw AliasGuard.otherEmbedding(name);
+  /** Visits each name that has passed a check, with the collection that it stood for then. */
+  public synchronized void forEachChecked(BiConsumer<String, CollectionState> visitor) {
+    for (Passed check : passed) {
+      if (check.state().isPresent()) {
+        visitor.accept(check.need().collection(), check.state().get());
+      }
     }
-  }
-
-  /** Whether a failure with this message may be mended by {@link #followEmbeddings}. */
-  public static boolean isOtherEmbedding(String message) {
-    return AliasGuard.isOtherEmbedding(message);
-  }
-
-  /**
-   * Lets the call begin again with the present embeddings of the collections that it was checked
-   * for.
-   *
-   * @return whether any has changed
-   */
-  public synchronized boolean followEmbeddings(Catalog newest) {
-    var now = new HashMap<>(embeddings);
-    for (String name : embeddings.keySet()) {
-      newest
-          .resolve(name)
-          .filter(state ->
-              passed.stream().anyMatch(check -> check.id().equals(Optional.of(state.getId()))))
-          .ifPresent(state -> now.put(name, Embedding.key(state.getDefinition())));
-    }
-    boolean changed = !now.equals(embeddings);
-    embeddings = Map.copyOf(now);
-    scope = null;
-    return changed;
   }
 
   /** The grant that allows the call in a collection, which it may have reached by a moved alias. */
@@ -432,12 +396,12 @@ public final class Permit {
 
   /** The rate follows the permission, so that no stranger can use up that of a tenant. */
   private void admit() {
-    if (tenant.isPresent() && charge.isPresent() && endpoint.countsForTenant()) {
+    if (tenant.isPresent() && endpoint.countsForTenant()) {
       for (Passed check : passed) {
         check
             .id()
             .flatMap(catalog.get()::collection)
-            .ifPresent(collection -> charge.orElseThrow().take(collection, tenant.orElseThrow()));
+            .ifPresent(collection -> onTenant.accept(collection, tenant.orElseThrow()));
       }
     }
     checked = true;
@@ -476,11 +440,9 @@ public final class Permit {
       refused = Optional.of(own);
       throw refusal(need, decision, found);
     }
-    if (!own.equals(name) && endpoint.mayEmbed()) {
-      remember(name, Embedding.key(found.orElseThrow()));
-    }
+
     tenant = decision.tenant();
-    passed.add(new Passed(need, decision, state.map(CollectionState::getId)));
+    passed.add(new Passed(need, decision, state));
     scope = null;
   }
 
@@ -519,13 +481,6 @@ public final class Permit {
     return denied(Warning.appended(reason, principal.access().warnings()));
   }
 
-  /** A vector of one model is wrong, without any sign, in a collection of another. */
-  private void remember(String name, String settings) {
-    var more = new HashMap<>(embeddings);
-    more.putIfAbsent(name, settings);
-    embeddings = Map.copyOf(more);
-  }
-
   private AliasGuard guard() {
     Permission first =
         passed.isEmpty() ? endpoint.permission() : passed.getFirst().need().permission();
@@ -549,8 +504,8 @@ public final class Permit {
           case WHOLE -> all.forTenant(Optional.empty()).allowances();
           case TENANT -> all.forTenant(tenant).allowances();
         };
-    boolean needless = granted.isEmpty() && embeddings.isEmpty() && pinned.isEmpty();
-    return needless ? AliasGuard.NONE : new AliasGuard(granted, embeddings, pinned);
+    boolean needless = granted.isEmpty() && pinned.isEmpty();
+    return needless ? AliasGuard.NONE : new AliasGuard(granted, Map.of(), pinned);
   }
 
   private Map<String, String> checkedCollections() {

@@ -87,6 +87,11 @@ public final class RecordBody {
                 (p, v) -> p.text = Optional.of(v),
                 "Kept in the metadata as text, and embedded unless the record has a vector. The"
                     + " collection needs an embedding or text fields; with a vector, text fields")
+            .field(
+                "embed_later",
+                BOOL,
+                (p, v) -> p.embedLater = v,
+                "In a collection with passages, stores the text at once and embeds it afterwards")
             .field("metadata", METADATA, (p, v) -> p.metadata = v, "Stored with it, for filters")
             .field("if_absent", BOOL, (p, v) -> p.ifAbsent = v, "Only if no record has this id")
             .field("if_present", BOOL, (p, v) -> p.ifPresent = v, "Only if a record has this id")
@@ -218,6 +223,7 @@ public final class RecordBody {
     private Optional<String> text = Optional.empty();
     private byte[] metadata = new byte[0];
     private List<PassageVector> passages = List.of();
+    private boolean embedLater;
     private boolean replace;
     private Optional<String> at = Optional.empty();
     private List<String> remove = List.of();
@@ -238,7 +244,8 @@ public final class RecordBody {
           text,
           metadata,
           checks.condition(ifAbsent, ifPresent, ifVersion, path),
-          passages);
+          passages,
+          embedLater);
     }
 
     WriteItem.Patch patch(Checks checks, String path) {

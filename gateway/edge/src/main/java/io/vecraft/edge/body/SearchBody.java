@@ -120,6 +120,12 @@ public final class SearchBody {
               Types.whole(1, QueryLimits.CANDIDATES_MAX),
               SearchParams::candidates,
               "How many records each source passes on; without it 100, or k if that is larger")
+          .field(
+              "by_passage",
+              BOOL,
+              SearchParams::byPassage,
+              "Each result is one passage, and its metadata lacks the whole text. k, offset and"
+                  + " score_threshold then apply to passages")
           .take(ReadFields.STANDBY, p -> p.read)
           .take(PageFields.TABLE, SearchParams::page);
 

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.write.WriteContext;
 import io.vecraft.edge.auth.CallScope;
 import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.auth.Principal;
+import io.vecraft.edge.limits.TenantCharge;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param deadline when the answer is due
  * @param warnings what the gateway adds to the answer
  * @param audit what the audit log learns of it
+ * @param charge what it has taken from the rate of its tenant
  */
 public record Call(
     String requestId,
@@ -32,7 +34,9 @@ public record Call(
     Optional<String> tenant,
     Deadline deadline,
     CallWarnings warnings,
-    CallAudit audit) {
+    CallAudit audit,
+    ReliedEmbeddings embeddings,
+    TenantCharge charge) {
 
   /** A call without warnings so far. */
   Call(
@@ -44,7 +48,8 @@ public record Call(
       Optional<String> owner,
       Optional<String> tenant,
       Deadline deadline,
-      CallAudit audit) {
+      CallAudit audit,
+      TenantCharge charge) {
     this(
         requestId,
         idGiven,
@@ -55,7 +60,9 @@ public record Call(
         tenant,
         deadline,
         new CallWarnings(),
-        audit);
+        audit,
+        new ReliedEmbeddings(permit),
+        charge);
   }
 
   /** Who is calling. */
@@ -97,14 +104,25 @@ public record Call(
         traceId,
         sessionStamp,
         deadline,
-        scope.guard(),
+        embeddings.addedTo(scope.guard()),
         scope.tenant());
   }
 
   /** The same call with another deadline. */
   public Call until(Deadline other) {
     return new Call(
-        requestId, idGiven, permit, traceId, sessionStamp, owner, tenant, other, warnings, audit);
+        requestId,
+        idGiven,
+        permit,
+        traceId,
+        sessionStamp,
+        owner,
+        tenant,
+        other,
+        warnings,
+        audit,
+        embeddings,
+        charge);
   }
 
   /** The same call with a session of at least that stamp. */
@@ -119,6 +137,8 @@ public record Call(
         tenant,
         deadline,
         warnings,
-        audit);
+        audit,
+        embeddings,
+        charge);
   }
 }

@@ -146,7 +146,16 @@ public final class CallFactory {
           endpoint == Endpoint.LOGIN ? Principal.at(origin(headers, client)) : Principal.NOBODY;
       var open = new Permit(stranger, endpoint);
       return new Call(
-          requestId, false, open, "", 0, Optional.empty(), Optional.empty(), deadline, audit);
+          requestId,
+          false,
+          open,
+          "",
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          deadline,
+          audit,
+          new TenantCharge(rates));
     }
     Principal principal;
     try {
@@ -163,15 +172,25 @@ public final class CallFactory {
     boolean given = headers.contains(HeaderNames.REQUEST_ID);
     Optional<String> tenant = tenant(headers);
     Permit permit = keys.permit(principal, endpoint, tenant);
-    permit.chargeTo(rates);
+    var charge = new TenantCharge(rates);
+    permit.onTenant(charge::take);
     return new Call(
-        requestId, given, permit, traceId(headers), stamp, owner(headers), tenant, deadline, audit);
+        requestId,
+        given,
+        permit,
+        traceId(headers),
+        stamp,
+        owner(headers),
+        tenant,
+        deadline,
+        audit,
+        charge);
   }
 
   /** Takes back a call that will be made again, so that it counts once against its key's rate. */
   public void withdraw(Call call) {
     rates.giveBack(call.principal().name());
-    call.permit().charge().ifPresent(TenantCharge::giveBack);
+    call.charge().giveBack();
   }
 
   private Principal authenticate(RequestHeaders headers, InetAddress client) {
@@ -227,7 +246,7 @@ public final class CallFactory {
   void countAs(Call call, int requests) {
     if (requests > 1) {
       rates.take(call.principal().name(), requests - 1);
-      call.permit().charge().ifPresent(charge -> charge.takeMore(requests - 1));
+      call.charge().takeMore(requests - 1);
     }
   }
 

@@ -12,6 +12,7 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.EmbeddingRules;
+import io.vecraft.coordinator.write.FillTarget;
 import io.vecraft.edge.embedding.EmbeddingProvider;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.embedding.PassageSettings;
@@ -46,7 +47,7 @@ public final class EmbeddingChanges {
   private final EmbeddingProviders providers;
   private final CatalogSource catalogs;
   private final CollectionAdmin admin;
-  private final Optional<StandbyProgresses> progresses;
+  private final Optional<FillProgresses> progresses;
   private final Limits limits;
 
   public EmbeddingChanges(
@@ -58,7 +59,7 @@ public final class EmbeddingChanges {
     this.providers = providers;
     this.catalogs = catalogs;
     this.admin = admin;
-    this.progresses = store.map(StandbyProgresses::new);
+    this.progresses = store.map(FillProgresses::new);
     this.limits = limits;
   }
 
@@ -83,11 +84,19 @@ public final class EmbeddingChanges {
     if (!owner.isEmpty() && !call.owner().equals(Optional.of(owner))) {
       return asked; // It is refused, so no text is sent anywhere for it.
     }
-    if (collection.getDefinition().getEmbeddingJson().isEmpty()) {
-      throw Checks.invalid(
-          "%s cannot be changed, because collection %s was created without an embedding"
-              .formatted(field, name),
-          field);
+    if (!Embedding.isComputed(collection.getDefinition())) {
+      if (collection.getDefinition().getDimension() > 0) {
+        throw Checks.invalid(
+            "%s cannot be changed, because collection %s was created without an embedding, for vectors of your own"
+                .formatted(field, name),
+            field);
+      }
+      if (ofServing) {
+        throw Checks.invalid(
+            "embedding cannot be changed in place: prepare the first model of collection %s as standby_embedding, then switch to it"
+                .formatted(name),
+            field);
+      }
     }
     try {
       if (ofServing) {
@@ -117,13 +126,13 @@ public final class EmbeddingChanges {
   private StandbyEmbedding standby(
       CollectionState collection, String asked, List<Warning> warnings, Deadline deadline) {
     CollectionDefinition definition = collection.getDefinition();
-    Embedding base = Embedding.all(definition).getLast();
+    Embedding base = Standby.of(definition).orElseGet(() -> Embedding.serving(definition));
     // The same local model keeps its stored settings, but passages are only had by naming them.
     // A resource inherits nothing: its operator would remove a standby with the former name again.
     EmbeddingProviders.Completed completed =
         providers.complete(
             over(base.json(), asked),
-            definition.getOwner().isEmpty()
+            definition.getOwner().isEmpty() && !base.json().isEmpty()
                 ? EmbeddingRules.settings(base.json()).without(PASSAGES).toString()
                 : "",
             deadline);
@@ -133,9 +142,10 @@ public final class EmbeddingChanges {
     limits.check(Limit.DIMENSION, dimension, "dimension");
     if (definition.hasStandby()) {
       tryAddress(collection, base, json, deadline);
+      var target = new FillTarget(collection, base);
       progresses
-          .filter(all -> all.of(collection).filter(one -> one.getBlocked()).isPresent())
-          .ifPresent(all -> all.remove(StandbyProgresses.key(collection)));
+          .filter(all -> all.of(target).filter(one -> one.getBlocked()).isPresent())
+          .ifPresent(all -> all.remove(FillProgresses.key(target)));
     } else {
       // From now on every write needs this provider.
       var _ = embed(json, List.of(), deadline);
@@ -231,15 +241,34 @@ public final class EmbeddingChanges {
   }
 
   /** A caller who may read only a part of the records is shown no shards, and no progress. */
-  CollectionDescription withProgress(CollectionDescription is) {
+  CollectionDescription withProgress(CollectionDescription counted) {
+    CollectionDescription is = withPendingError(counted);
     CollectionDefinition definition = is.state().getDefinition();
     if (!definition.hasStandby() || definition.getStandby().getReady() || is.shards().isEmpty()) {
       return is;
     }
     CollectionState.Builder state = is.state().toBuilder();
     progresses
-        .flatMap(all -> all.of(is.state()))
+        .flatMap(all -> all.of(FillTarget.of(is.state()).getLast()))
         .ifPresent(state.getDefinitionBuilder().getStandbyBuilder()::setProgress);
     return new CollectionDescription(state.build(), is.records(), is.shards(), is.warnings());
+  }
+
+  /** The error may name a record of another tenant. */
+  private CollectionDescription withPendingError(CollectionDescription is) {
+    return progresses
+        .filter(_ -> is.pending().hasMissing())
+        .flatMap(all -> all.of(FillTarget.of(is.state()).getFirst()))
+        .filter(progress -> !progress.getError().isEmpty())
+        .map(progress ->
+            is.withPending(
+                is.pending().toBuilder()
+                    .setBlocked(progress.getBlocked())
+                    .setError(
+                        is.shards().isEmpty()
+                            ? "a text could not be embedded; the description of the whole collection has the cause"
+                            : progress.getError())
+                    .build()))
+        .orElse(is);
   }
 }

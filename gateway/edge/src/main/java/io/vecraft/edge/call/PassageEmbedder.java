@@ -7,10 +7,10 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.edge.embedding.PassageDraft;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.index.text.PassageSplitter;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.NamedVectors;
-import io.vecraft.storage.read.PassageSplitter;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
@@ -66,7 +66,11 @@ final class PassageEmbedder {
   /** Whether a text has more than one passage. */
   boolean splits(String text) {
     return embedding.column().getPassages()
-        && splitter.get().split(text, call.deadline()).size() > 1;
+        && splitter
+                .get()
+                .split(text, () -> call.deadline().check("splitting a text into passages"))
+                .size()
+            > 1;
   }
 
   /** Gives the record at a position a value that needs no model. */

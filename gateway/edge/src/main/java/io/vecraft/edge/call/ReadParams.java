@@ -115,7 +115,7 @@ public final class ReadParams {
         asOf,
         allowPartial,
         call.deadline(),
-        scope.guard(),
+        call.embeddings().addedTo(scope.guard()),
         scope.tenant(),
         standby);
   }
@@ -150,5 +150,14 @@ public final class ReadParams {
 
   private static String shown(String text) {
     return text.length() > 64 ? text.substring(0, 64) + "..." : text;
+  }
+
+  /**
+   * The definition with an embedding exactly if this read has one; a collection may gain its first.
+   */
+  CollectionDefinition embeddingOrNot(CollectionDefinition definition) {
+    return definition.getDimension() == 0 && definition.getLastColumn() > 0
+        ? Standby.seenAt(definition, asOf.orElse(Long.MAX_VALUE), standby)
+        : definition;
   }
 }

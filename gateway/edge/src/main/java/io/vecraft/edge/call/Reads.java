@@ -22,10 +22,12 @@ import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.auth.Decision;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.StandbyProgress;
 import io.vecraft.storage.read.Include;
 import java.util.List;
 import java.util.Optional;
@@ -156,10 +158,11 @@ public final class Reads {
                   new CountRequestSpec(
                       definition.getName(), Optional.empty(), new ReadParams().options(call)));
       return new CollectionDescription(
-          withOwnQuota(description.state(), call.permit().tenant()),
-          own.count(),
-          List.of(),
-          own.warnings());
+              withOwnQuota(description.state(), call.permit().tenant()),
+              own.count(),
+              List.of(),
+              own.warnings())
+          .withPending(ownPending(call, description));
     }
     if (call.permit().seesAllOf(definition)) {
       return description;
@@ -171,7 +174,8 @@ public final class Reads {
             "the caller may read only a part of collection %s, so its counts are not shown; use count"
                 .formatted(definition.getName()));
     return new CollectionDescription(
-        withOwnQuota(description.state(), Optional.empty()), 0, List.of(), List.of(hidden));
+            withOwnQuota(description.state(), Optional.empty()), 0, List.of(), List.of(hidden))
+        .withPending(StandbyProgress.getDefaultInstance());
   }
 
   /** The other entries would name other tenants. */
@@ -183,6 +187,24 @@ public final class Reads {
             all.toBuilder()
                 .clearTenantQuotas()
                 .putAllTenantQuotas(Maps.filterKeys(all.getTenantQuotasMap(), entry::equals)))
+        .build();
+  }
+
+  private StandbyProgress ownPending(Call call, CollectionDescription all) {
+    if (all.pending().getMissing() == 0) {
+      return all.pending();
+    }
+    CollectionDefinition definition = all.state().getDefinition();
+    Filter waits =
+        new Filter.HasVector(Embedding.pendingName(Embedding.serving(definition).name()));
+    return StandbyProgress.newBuilder()
+        .setMissing(
+            reads
+                .of(call)
+                .read(
+                    new CountRequestSpec(
+                        definition.getName(), Optional.of(waits), new ReadParams().options(call)))
+                .count())
         .build();
   }
 }

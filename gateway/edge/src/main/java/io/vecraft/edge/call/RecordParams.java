@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param metadata a JSON object in UTF-8; empty for none
  * @param condition what must hold
  * @param passages of its text, as they were read; the vector is that of the first
+ * @param embedLater whether it may be stored before the vectors of its text are made
  */
 public record RecordParams(
     String path,
@@ -27,7 +28,8 @@ public record RecordParams(
     Optional<String> text,
     byte[] metadata,
     Condition condition,
-    List<PassageVector> passages) {
+    List<PassageVector> passages,
+    boolean embedLater) {
   /** A client that has read a record and changed its vector means that vector, not the passages. */
   public RecordParams {
     if (!passages.isEmpty()) {
@@ -46,6 +48,6 @@ public record RecordParams(
       Optional<String> text,
       byte[] metadata,
       Condition condition) {
-    this(path, id, vector, vectors, text, metadata, condition, List.of());
+    this(path, id, vector, vectors, text, metadata, condition, List.of(), false);
   }
 }

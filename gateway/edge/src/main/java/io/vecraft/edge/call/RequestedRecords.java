@@ -8,6 +8,7 @@ import io.vecraft.coordinator.write.RecordText;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
@@ -67,7 +68,7 @@ final class RequestedRecords {
           refuses
               ? query.read(new Read.Describe(collection, call.deadline())).state().getDefinition()
               : known;
-      call.permit().relyOnEmbedding(collection, Embedding.key(used));
+      call.embeddings().relyOn(collection, used);
       return used;
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.COLLECTION_NOT_FOUND
@@ -83,14 +84,18 @@ final class RequestedRecords {
   }
 
   private static boolean embeds(CollectionDefinition definition, RecordParams record) {
-    return record.vector().isEmpty() && !definition.getEmbeddingJson().isEmpty();
+    // A collection without an embedding takes blank texts, also while it prepares its first.
+    return record.vector().isEmpty()
+        && (Standby.isFirst(definition)
+            ? record.text().filter(String::isBlank).isEmpty()
+            : Embedding.isComputed(definition));
   }
 
   private WriteItem.Upsert checked(
       Call call, RecordParams record, CollectionDefinition definition) {
     if (record.text().isEmpty()) {
       Optional<String> kept =
-          embeds(definition, record) && record.vectors().isEmpty()
+          embeds(definition, record) && (record.vectors().isEmpty() || record.embedLater())
               ? StoredTexts.textIn(record.metadata())
               : Optional.empty();
       if (kept.isPresent()) {

@@ -62,7 +62,7 @@ final class RerankedTree {
         collection.getTextFieldsCount() == 0
             ? List.of(TextFields.DEFAULT)
             : collection.getTextFieldsMap().keySet().stream().sorted().toList();
-    this.hasPassages = collection.getEmbeddingColumn().getPassages();
+    this.hasPassages = TextFields.showsPassages(collection) && !asked.hasByPassage();
     if (!collection.hasReranker()) {
       throw invalid("the collection has no reranker; add one to its definition");
     }
@@ -112,7 +112,8 @@ final class RerankedTree {
     }
     tree.clearOffset().setK(hits).getIncludeBuilder().setMetadata(true);
     if (!asked.getInclude().getMetadata() || asked.getFieldsCount() > 0) {
-      tree.addAllFields(textFields);
+      textFields.forEach(field ->
+          tree.addFields(FieldPath.parse(field).asTextField().getLast().beforeSteps().toString()));
     }
     if (tree.getFieldsCount() > QueryLimits.FIELDS_MAX) {
       tree.clearFields();

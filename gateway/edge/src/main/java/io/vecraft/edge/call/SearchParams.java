@@ -108,6 +108,12 @@ public final class SearchParams {
     typos = Optional.of(corrected);
   }
 
+  public void byPassage(boolean wanted) {
+    if (wanted) {
+      page().getByPassageBuilder();
+    }
+  }
+
   public void prefix(boolean incomplete) {
     prefix = incomplete;
   }

@@ -84,7 +84,9 @@ public final class Searches {
       try {
         return params.text.isEmpty()
             ? Optional.of(sources(CollectionDefinition::getDefaultInstance))
-            : texts.knownWithText(params.collection).map(known -> sources(() -> known));
+            : texts
+                .knownWithText(params.collection)
+                .map(known -> sources(() -> params.read.embeddingOrNot(known)));
       } catch (VecraftException e) {
         return Optional.empty();
       }

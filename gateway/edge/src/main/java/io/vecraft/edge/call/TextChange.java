@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param keepsText whether the record stores that text
  * @param vector that the caller gives; it has no numbers if there is none
  * @param passages that the caller gives with that vector
+ * @param mayWait whether its vectors may be made after the write
  */
 record TextChange(
     int position,
@@ -25,7 +26,8 @@ record TextChange(
     Optional<String> text,
     boolean keepsText,
     float[] vector,
-    List<PassageVector> passages) {
+    List<PassageVector> passages,
+    boolean mayWait) {
   Subject subject(String field) {
     return new Subject(id, Checks.under(path, field));
   }

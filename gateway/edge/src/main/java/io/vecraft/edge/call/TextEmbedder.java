@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.OtherEmbedding;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.Read;
-import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.edge.embedding.EmbeddingProvider;
 import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
@@ -15,10 +15,10 @@ import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Gate;
 import io.vecraft.edge.model.EmbeddingWork;
+import io.vecraft.index.text.PassageSplitter;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionDefinition;
-import io.vecraft.storage.read.PassageSplitter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -65,7 +65,7 @@ public final class TextEmbedder {
         .get()
         .resolve(collection)
         .or(() -> newest.get().resolve(collection))
-        .filter(state -> !state.getDefinition().getEmbeddingJson().isEmpty())
+        .filter(state -> Embedding.isComputed(state.getDefinition()))
         .isPresent();
   }
 
@@ -80,7 +80,7 @@ public final class TextEmbedder {
         return request.get();
       } catch (VecraftException e) {
         boolean isUnknown = e.code() == ErrorCode.OUTCOME_UNKNOWN;
-        if (!isOutdated(call, e.reason())) {
+        if (!isOutdated(call, e)) {
           throw mayHaveWritten && !isUnknown
               ? new VecraftException(
                   ErrorCode.OUTCOME_UNKNOWN,
@@ -93,9 +93,17 @@ public final class TextEmbedder {
     }
   }
 
-  /** Whether such a change has caused the failure with this message; the call then follows it. */
-  boolean isOutdated(Call call, String message) {
-    return Permit.isOtherEmbedding(message) && call.permit().followEmbeddings(newest.get());
+  /** Another process may have seen a change that the catalog of this one still lacks. */
+  private boolean isOutdated(Call call, VecraftException failure) {
+    return OtherEmbedding.is(failure)
+        ? call.embeddings().follow(newest.get())
+        : (failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.OUTCOME_UNKNOWN)
+            && followEmbeddings(call);
+  }
+
+  /** As {@link ReliedEmbeddings#follow}, with the catalog by which this process writes. */
+  boolean followEmbeddings(Call call) {
+    return call.embeddings().follow(catalog.get());
   }
 
   /** See {@link EmbeddingProviders#splitter}. */
@@ -231,7 +239,7 @@ public final class TextEmbedder {
   /** The definition, on whose embeddings the call relies from here on. */
   CollectionDefinition reliedOn(Call call, String collection) {
     CollectionDefinition definition = definition(collection);
-    call.permit().relyOnEmbedding(collection, Embedding.key(definition));
+    call.embeddings().relyOn(collection, definition);
     return definition;
   }
 
@@ -268,8 +276,10 @@ public final class TextEmbedder {
     CollectionDefinition known = definition(search.collection);
     boolean byEmbedding =
         search.mode.isEmpty() && !hasVector && !known.getEmbeddingJson().isEmpty();
-    return known.getTextFieldsCount() > 0 || (byEmbedding && !search.read.isStrong())
-        ? known
-        : newestDefinition(search.collection);
+    CollectionDefinition found =
+        known.getTextFieldsCount() > 0 || (byEmbedding && !search.read.isStrong())
+            ? known
+            : newestDefinition(search.collection);
+    return search.read.embeddingOrNot(found);
   }
 }

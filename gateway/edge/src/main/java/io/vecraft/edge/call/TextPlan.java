@@ -4,7 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.edge.auth.Permit;
+import io.vecraft.coordinator.OtherEmbedding;
 import io.vecraft.edge.call.TextRule.Action;
 import io.vecraft.edge.call.TextRule.Given;
 import io.vecraft.edge.call.TextRule.Origin;
@@ -40,6 +40,10 @@ final class TextPlan {
   private final PassageEmbedder serving;
   private final Optional<PassageEmbedder> standby;
   private final VectorSample sample;
+
+  /** A first embedding is written as if it served, and every stored text waits for it. */
+  private final boolean isFirst;
+
   private final List<Item> unverified = new ArrayList<>();
 
   /** A change, with the text and the values that are stored. */
@@ -73,9 +77,11 @@ final class TextPlan {
     this.stored = stored;
     this.call = call;
     this.collection = collection;
-    serving = new PassageEmbedder(texts, checks, call, collection, Embedding.serving(definition));
+    isFirst = Standby.isFirst(definition);
+    CollectionDefinition written = isFirst ? Standby.exchanged(definition) : definition;
+    serving = new PassageEmbedder(texts, checks, call, collection, Embedding.serving(written));
     standby =
-        Standby.of(definition)
+        Standby.of(written)
             .map(other -> new PassageEmbedder(texts, checks, call, collection, other));
     sample = new VectorSample(texts, stored, call, collection, serving);
   }
@@ -94,7 +100,9 @@ final class TextPlan {
             record.flatMap(found -> StoredTexts.textIn(found.metadata())),
             record.map(serving::valueOf).orElse(none),
             standby.flatMap(other -> record.map(other::valueOf)).orElse(none));
-    if (Embedding.firstVector(item.served).isEmpty()) {
+    if (item.served.getPending() || (isFirst && item.old.isPresent())) {
+      decide(item, Origin.TEXT);
+    } else if (Embedding.firstVector(item.served).isEmpty()) {
       decide(item, Origin.NONE);
     } else if (item.old.isEmpty()) {
       decide(item, Origin.CALLER);
@@ -151,6 +159,8 @@ final class TextPlan {
         && Embedding.isOfText(before)
         && before.getPassages(0).getHash() != 0) {
       embedder.put(change.position(), before);
+    } else if (change.mayWait() && change.keepsText()) {
+      embedder.put(change.position(), Embedding.pending(embedder.embedding().name()));
     } else {
       embedder.add(
           change.position(),
@@ -195,7 +205,7 @@ final class TextPlan {
       boolean takesVectors =
           e.code() == ErrorCode.INVALID_ARGUMENT
               && unverified.stream().noneMatch(item -> item.change.isPatch());
-      if ((needsModel && !takesVectors) || Permit.isOtherEmbedding(e.reason())) {
+      if ((needsModel && !takesVectors) || OtherEmbedding.is(e)) {
         throw e;
       }
       unverified.forEach(item -> VectorSample.warnUnchecked(call, item.change, e));

@@ -4,17 +4,20 @@ import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.OtherEmbedding;
+import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.Condition;
 import io.vecraft.coordinator.write.RecordText;
 import io.vecraft.coordinator.write.WriteItem;
-import io.vecraft.edge.auth.Permit;
+import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.NamedVectors;
@@ -40,12 +43,14 @@ final class TextPlanner {
 
   private static final float[] NONE = {};
 
+  private final WritePath writes;
   private final TextEmbedder texts;
   private final StoredTexts stored;
   private final RequestedRecords requested;
   private final Checks checks;
 
-  TextPlanner(TextEmbedder texts, QueryProcessor query, Checks checks) {
+  TextPlanner(WritePath writes, TextEmbedder texts, QueryProcessor query, Checks checks) {
+    this.writes = writes;
     this.texts = texts;
     this.stored = new StoredTexts(query, texts);
     this.requested = new RequestedRecords(texts, query, checks);
@@ -75,10 +80,15 @@ final class TextPlanner {
       return upserts;
     }
     var plan = new TextPlan(texts, stored, checks, call, collection, definition);
+    boolean mayWait =
+        records.stream().anyMatch(RecordParams::embedLater) && mayWait(call, definition);
     ListMultimap<String, TextChange> open = LinkedListMultimap.create();
     for (int i = 0; i < upserts.size(); i++) {
       WriteItem.Upsert upsert = upserts.get(i);
       boolean isGiven = upsert.vector().length > 0;
+      if (isGiven && Standby.isFirst(definition)) {
+        VectorChecks.check(upsert.vector(), definition, Checks.under(path.apply(i), "vector"));
+      }
       // Only a column has places in the stored text.
       boolean isPlaced = Embedding.hasColumns(definition) && !upsert.text().isEmpty();
       Optional<byte[]> added =
@@ -101,7 +111,8 @@ final class TextPlanner {
                 text,
                 !isPlaced || added.isPresent() || RecordText.in(metadata).equals(text),
                 upsert.vector(),
-                definition.hasEmbeddingColumn() ? records.get(i).passages() : List.of());
+                definition.hasEmbeddingColumn() ? records.get(i).passages() : List.of(),
+                mayWait && records.get(i).embedLater());
         open.put(text.isPresent() && (isGiven || isPlaced) ? upsert.id() : "", change);
       }
     }
@@ -146,12 +157,19 @@ final class TextPlanner {
     } catch (VecraftException e) {
       if (needed
           || (Embedding.hasColumns(definition) && e.code().httpStatus() < 500)
-          || Permit.isOtherEmbedding(e.reason())) {
+          || OtherEmbedding.is(e)) {
         throw e;
       }
       given.forEach(change -> VectorSample.warnUnchecked(call, change, e));
     }
     open.values().forEach(change -> plan.add(change, Optional.empty()));
+  }
+
+  /** A standby must be complete at any moment, so that a switch changes no record. */
+  private boolean mayWait(Call call, CollectionDefinition definition) {
+    return definition.getEmbeddingColumn().getPassages()
+        && !definition.hasStandby()
+        && writes.takesPending(call.writeContext());
   }
 
   private static void warnOfPassages(Call call, List<RecordParams> records) {
@@ -178,7 +196,7 @@ final class TextPlanner {
       return items;
     }
     CollectionDefinition definition = texts.reliedOn(call, collection);
-    if (definition.getEmbeddingJson().isEmpty()) {
+    if (!Embedding.isComputed(definition)) {
       return items;
     }
     boolean hasColumns = Embedding.hasColumns(definition);
@@ -232,7 +250,8 @@ final class TextPlanner {
               continue;
             }
             plan.add(
-                new TextChange(i, true, patch.id(), path.apply(i), text, true, vector, List.of()),
+                new TextChange(
+                    i, true, patch.id(), path.apply(i), text, true, vector, List.of(), false),
                 Optional.of(record));
             if (!hasColumns && text.isPresent()) {
               wholes.put(

@@ -66,6 +66,10 @@ final class TreeSearches {
     // The first page is that of the plain search, whatever else is asked about it.
     shared.setShortFirstPage(byDefaultVector).setUncached(search.uncached);
     search.filter.ifPresent(filter -> shared.setFilter(WireFilters.toWire(filter)));
+    search
+        .scoreThreshold
+        .filter(_ -> shared.hasByPassage())
+        .ifPresent(score -> shared.getByPassageBuilder().setMinScore(score));
     this.page = shared.build();
   }
 

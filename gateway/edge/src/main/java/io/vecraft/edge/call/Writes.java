@@ -46,7 +46,7 @@ public final class Writes {
   public Writes(WritePath writes, TextEmbedder texts, QueryProcessor query, Checks checks) {
     this.writes = writes;
     this.embedder = texts;
-    this.planner = new TextPlanner(texts, query, checks);
+    this.planner = new TextPlanner(writes, texts, query, checks);
   }
 
   /** One operation of a transaction before its texts are vectors. */
@@ -193,10 +193,8 @@ public final class Writes {
         };
     WriteAnswer answer = embedder.preparing(call, write);
     while (answer.results().stream()
-        .map(ItemResult::message)
-        .filter(Permit::isOtherEmbedding)
-        .limit(1)
-        .anyMatch(message -> embedder.isOutdated(call, message))) {
+            .anyMatch(result -> result.outcome() == ItemResult.Outcome.UNAVAILABLE)
+        && embedder.followEmbeddings(call)) {
       try {
         answer = embedder.preparing(call, write);
       } catch (VecraftException e) {

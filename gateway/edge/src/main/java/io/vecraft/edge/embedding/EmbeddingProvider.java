@@ -3,7 +3,7 @@ package io.vecraft.edge.embedding;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.model.EmbeddingWork;
-import io.vecraft.storage.read.PassageSplitter;
+import io.vecraft.index.text.PassageSplitter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import com.google.common.base.Suppliers;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.model.LocalModels;
-import io.vecraft.storage.read.PassageSplitter;
+import io.vecraft.index.text.PassageSplitter;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.edge.model.EmbeddingWork;
 import io.vecraft.edge.model.LocalModels;
 import io.vecraft.edge.model.SentenceModel;
-import io.vecraft.storage.read.PassageSplitter;
+import io.vecraft.index.text.PassageSplitter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,10 +3,10 @@ package io.vecraft.edge.embedding;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
+import io.vecraft.index.text.PassageSplitter;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
-import io.vecraft.storage.read.PassageSplitter;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +38,8 @@ public final class PassageDraft {
     this.embedding = embedding;
     var known = new HashMap<Long, ByteString>();
     stored.getPassagesList().forEach(passage -> known.put(passage.getHash(), passage.getVector()));
-    List<PassageSplitter.Span> spans = splitter.split(text, deadline);
+    List<PassageSplitter.Span> spans =
+        splitter.split(text, () -> deadline.check("splitting a text into passages"));
     int units = 0;
     int codePoints = 0;
     for (PassageSplitter.Span span : spans) {

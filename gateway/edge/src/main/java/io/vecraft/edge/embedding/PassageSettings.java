@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.embedding.EmbeddingSettings.Reader;
-import io.vecraft.storage.read.PassageSplitter;
+import io.vecraft.index.text.PassageSplitter;
 import java.util.Optional;
 import java.util.Set;
 

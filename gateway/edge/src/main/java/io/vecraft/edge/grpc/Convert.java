@@ -189,7 +189,8 @@ final class Convert {
             record.getIfPresent(),
             stamp(record.getIfVersion(), Checks.under(path, "if_version")),
             path),
-        VectorMessages.passages(record.getPassagesList(), checks, path));
+        VectorMessages.passages(record.getPassagesList(), checks, path),
+        record.getEmbedLater());
   }
 
   /** Metadata in either form; empty where there is none. */
@@ -235,6 +236,7 @@ final class Convert {
         record.addVector(value);
       }
       record.putAllVectors(VectorMessages.of(view.vectors()));
+      record.setEmbedLater(view.isPending());
       view.passages().forEach(passage -> record.addPassages(VectorMessages.passage(passage)));
     }
     return record.build();

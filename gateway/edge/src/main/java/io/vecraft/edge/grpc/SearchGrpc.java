@@ -119,6 +119,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
       TABLE.set("mode", request.getMode(), checks, params);
     }
     params.nearest().setUsing(request.getUsing());
+    params.byPassage(request.getByPassage());
     if (request.hasSparseVector()) {
       if (request.getVectorCount() > 0) {
         throw Checks.invalid("vector and sparse_vector exclude each other", "sparse_vector");

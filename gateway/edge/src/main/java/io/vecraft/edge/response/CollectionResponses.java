@@ -27,6 +27,7 @@ import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.StandbyEmbedding;
+import io.vecraft.proto.journal.StandbyProgress;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,13 @@ public final class CollectionResponses {
               BOOL.about("Waiting does not help; error says what does"),
               s -> s.getProgress().getBlocked());
 
+  private static final ResponseTable<StandbyProgress> PENDING =
+      new ResponseTable<StandbyProgress>("PendingVectors")
+          .about("The records that wait for the vectors of their texts; absent if there are none")
+          .field("records", COUNT, StandbyProgress::getMissing)
+          .ifAny("error", TEXT, StandbyProgress::getError)
+          .ifAny("blocked", BOOL.about("Waiting does not help"), StandbyProgress::getBlocked);
+
   private static final ResponseTable<CollectionState> STATE =
       new ResponseTable<CollectionState>()
           .field("name", COLLECTION, s -> s.getDefinition().getName())
@@ -149,6 +157,10 @@ public final class CollectionResponses {
       new ResponseTable<CollectionDescription>("CollectionDescription")
           .include(STATE, CollectionDescription::state)
           .field("records", COUNT, CollectionDescription::records)
+          .optional(
+              "vectors_pending",
+              Formats.object(PENDING),
+              d -> Optional.of(d.pending()).filter(StandbyProgress::hasMissing))
           .field("shard_states", list(SHARD), CollectionResponses::shards)
           .ifAny("warnings", Found.WARNINGS, CollectionDescription::warnings);
 

@@ -78,7 +78,11 @@ public final class ReadResponses {
           .field("vector", VECTOR, RecordView::vector)
           .when(record -> record.vector().length > 0)
           .ifAny("vectors", NAMED_VECTORS, RecordView::vectors)
-          .ifAny("passages", list(PASSAGE), RecordView::passages);
+          .ifAny("passages", list(PASSAGE), RecordView::passages)
+          .ifAny(
+              "embed_later",
+              Formats.BOOL.about("It waits for the vectors of its text"),
+              RecordView::isPending);
 
   private static final ResponseTable<Shown> RECORD =
       new ResponseTable<Shown>("StoredRecord")

@@ -3,7 +3,7 @@ package io.vecraft.edge.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.storage.read.PassageSplitter;
+import io.vecraft.index.text.PassageSplitter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,14 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PassageSplitterTest {
-  private static final Deadline LATER = Deadline.afterMillis(3_600_000);
 
   private static PassageSplitter splitter(int tokens) {
-    return new HashingEmbedder(1).splitter(tokens, LATER);
+    return new HashingEmbedder(1).splitter(tokens, Deadline.afterMillis(600_000));
   }
 
   private static List<String> split(String text, int tokens) {
-    return splitter(tokens).split(text, LATER).stream()
+    return splitter(tokens).split(text, () -> {}).stream()
         .map(span -> text.substring(span.start(), span.end()))
         .toList();
   }

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class JsonRecords {
   private static final List<String> METADATA = List.of("metadata", "payload");
   private static final Set<String> EXPORTED =
-      Set.of("id", "version", "vector", TargetShape.VECTORS, "passages", "metadata");
+      Set.of("id", "version", "vector", TargetShape.VECTORS, "passages", "embed_later", "metadata");
 
   private final ImportOptions options;
   private final Times times;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records written by their text: the text is kept, and the vector stays that of the text. */
 @ParameterizedClass
-@ValueSource(strings = {"plain", "passages", "standby", "switched", "replaced"})
+@ValueSource(strings = {"plain", "passages", "standby", "switched", "replaced", "waiting"})
 class TextRecordsTest {
   private static final String C = "/v1/collections/notes";
   private static final String OLD = "the cat sleeps on the warm windowsill";
@@ -45,6 +45,7 @@ class TextRecordsTest {
   @TempDir static Path directory;
   private static Standalone server;
   private static RawHttp http;
+  private static boolean waits;
 
   @Parameter String kind;
 
@@ -56,6 +57,7 @@ class TextRecordsTest {
 
   @BeforeParameterizedClassInvocation
   static void create(String kind) {
+    waits = kind.equals("waiting");
     boolean switches = kind.equals("switched") || kind.equals("replaced");
     String hashing = "{\"provider\":\"hashing\",\"dimension\":%d%s}";
     String definition =
@@ -69,7 +71,8 @@ class TextRecordsTest {
             C,
             definition.formatted(
                 hashing.formatted(
-                    switches ? 32 : 64, kind.equals("passages") ? ",\"passages\":{}" : ""))));
+                    switches ? 32 : 64,
+                    kind.equals("passages") || waits ? ",\"passages\":{}" : ""))));
     String other = hashing.formatted(switches ? 64 : 32, "");
     if (switches || kind.equals("standby")) {
       ok(http.send("PATCH", C, "{\"standby_embedding\":" + other + "}"));
@@ -99,12 +102,23 @@ class TextRecordsTest {
   }
 
   private static JsonNode write(String fields) {
-    return post(C + "/vectors", "{\"vectors\":[{%s}]}".formatted(fields)).path("results").get(0);
+    return post(C + "/vectors", "{\"vectors\":[{%s,\"embed_later\":%s}]}".formatted(fields, waits))
+        .path("results")
+        .get(0);
   }
 
   private static JsonNode read(String id) {
-    return post(
-        C + "/vectors/get", "{\"id\":\"%s\",\"consistency_level\":\"strong\"}".formatted(id));
+    return Awaitility.await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                post(
+                    C + "/vectors/get",
+                    "{\"id\":\"%s\",\"consistency_level\":\"strong\"}".formatted(id)),
+            record -> !record.has("embed_later"));
   }
 
   /** The vector of a text, as a new record gets it. */

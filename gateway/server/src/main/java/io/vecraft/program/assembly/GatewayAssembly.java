@@ -21,7 +21,7 @@ import io.vecraft.edge.GrpcStart;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.KeyFile;
 import io.vecraft.edge.call.Health;
-import io.vecraft.edge.call.StandbyFiller;
+import io.vecraft.edge.call.VectorFiller;
 import io.vecraft.edge.embedding.EmbeddingPolicy;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
@@ -149,10 +149,10 @@ public record GatewayAssembly(
         settings.models());
   }
 
-  /** Starts to fill standby embeddings. The caller closes it. */
-  public StandbyFiller startFiller(GatewaySettings settings) {
+  /** Starts to embed stored texts. The caller closes it. */
+  public VectorFiller startFiller(GatewaySettings settings) {
     var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
-    return new StandbyFiller(
+    return new VectorFiller(
             cluster.catalogs()::current,
             admin.standby(),
             embeddings(settings),

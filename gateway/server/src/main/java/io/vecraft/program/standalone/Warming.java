@@ -253,7 +253,9 @@ final class Warming implements AutoCloseable {
 
     private boolean canSearch(CollectionState collection) {
       CollectionDefinition definition = collection.getDefinition();
-      return words ? definition.getTextFieldsCount() > 0 : definition.getDimension() > 0;
+      return words
+          ? definition.getTextFieldsCount() > 0
+          : Standby.described(definition).getDimension() > 0;
     }
 
     /** The largest shard that this kind can search, of those that have caught up. */

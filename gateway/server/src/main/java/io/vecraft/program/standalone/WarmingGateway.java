@@ -188,7 +188,7 @@ final class WarmingGateway implements AutoCloseable {
       return false;
     }
     hasVectors =
-        definition.getDimension() > 0
+        Standby.described(definition).getDimension() > 0
             && aim(collection, Standby.described(definition).getDimension());
     return true;
   }

@@ -8,6 +8,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.read.ConsistencyLevel;
+import io.vecraft.coordinator.read.QueryConfig;
+import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.audit.AuditLevel;
 import io.vecraft.edge.audit.AuditSettings;
@@ -15,6 +21,7 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.proto.query.QueryTree;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -210,6 +217,43 @@ class WarmingTest {
               }
             });
       }
+    }
+  }
+
+  @Test
+  void aCollectionWithPassagesIsSearchedByWordsOnTheDirectPath() throws Exception {
+    try (var server = Standalone.start(config().build());
+        var query =
+            new QueryCoordinator(
+                new QueryConfig(0, Duration.ofSeconds(1), 1), server.assembly().cluster())) {
+      send(
+          server,
+          "PUT",
+          "/v1/collections/c",
+          "{\"embedding\":{\"provider\":\"hashing\",\"passages\":true}}");
+      send(
+          server,
+          "POST",
+          "/v1/collections/c/vectors",
+          "{\"vectors\":[{\"text\":\"%s\"}],\"ack\":\"applied\"}"
+              .formatted("red fox. ".repeat(500)));
+      send(server, "POST", "/v1/collections/c/search", "{\"text\":\"red\"}");
+      QueryTree.Builder tree = QueryTree.newBuilder().setK(1);
+      tree.getQueryBuilder().getTextBuilder().setWords("fox");
+      assertThat(
+              query
+                  .atOnce(
+                      new QuerySpec(
+                          "c",
+                          List.of(tree.build()),
+                          ReadOptions.of(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(60_000))))
+                  .orElseThrow()
+                  .pages()
+                  .getFirst()
+                  .getHits(0)
+                  .getRecord()
+                  .getPassagesCount())
+          .isOne();
     }
   }
 

@@ -9,6 +9,7 @@ import io.vecraft.proto.journal.VectorDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -38,16 +39,23 @@ public record Embedding(String json, EmbeddingColumn column) {
 
   /** The embeddings that every write computes, the serving one first. */
   public static List<Embedding> all(CollectionDefinition definition) {
+    if (Standby.isFirst(definition)) {
+      return List.of(Standby.of(definition).orElseThrow());
+    }
     if (definition.hasStandby()) {
       return List.of(serving(definition), Standby.of(definition).orElseThrow());
     }
     return definition.getEmbeddingJson().isEmpty() ? List.of() : List.of(serving(definition));
   }
 
+  /** Whether writes compute any embedding. */
+  public static boolean isComputed(CollectionDefinition definition) {
+    return !definition.getEmbeddingJson().isEmpty() || definition.hasStandby();
+  }
+
   /** Whether any embedding has a column. */
   public static boolean hasColumns(CollectionDefinition definition) {
-    return !definition.getEmbeddingJson().isEmpty()
-        && all(definition).stream().anyMatch(Embedding::isColumn);
+    return isComputed(definition) && all(definition).stream().anyMatch(Embedding::isColumn);
   }
 
   /** The named vectors of a shard: those of the definition, and the columns. */
@@ -82,6 +90,23 @@ public record Embedding(String json, EmbeddingColumn column) {
 
   public static boolean namesColumn(String name) {
     return name.startsWith(PREFIX);
+  }
+
+  /** The name of a vector that, in filters, those records have which wait for a column's value. */
+  public static String pendingName(String column) {
+    return PREFIX + column;
+  }
+
+  /** The column of a {@link #pendingName}. */
+  public static Optional<String> pendingColumn(String name) {
+    return name.startsWith(PREFIX + PREFIX)
+        ? Optional.of(name.substring(PREFIX.length()))
+        : Optional.empty();
+  }
+
+  /** The value of a record that waits for the vectors of its text in a column. */
+  public static NamedVector pending(String column) {
+    return NamedVector.newBuilder().setName(column).setPending(true).build();
   }
 
   private static String nameOf(EmbeddingColumn column) {

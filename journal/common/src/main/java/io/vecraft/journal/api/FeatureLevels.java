@@ -32,6 +32,7 @@ import io.vecraft.proto.journal.Upsert;
  *       other than their root's</td></tr>
  *   <tr><td>9</td><td>passages, a standby embedding; spellings, synonyms, a reranker; erasures, quotas,
  *       an encrypted archive</td></tr>
+ *   <tr><td>10</td><td>records that wait for their vectors; a first embedding for a collection</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -52,9 +53,10 @@ public final class FeatureLevels {
   public static final int GROWTH = 8;
 
   public static final int DOCUMENTS = 9;
+  public static final int LATE_VECTORS = 10;
 
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = DOCUMENTS;
+  public static final int SUPPORTED = LATE_VECTORS;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
@@ -64,6 +66,9 @@ public final class FeatureLevels {
 
   public static final Need TEXT_REVISION =
       new Need(SPELLINGS, "revision 2 of the analysis", "text_revision");
+
+  public static final Need PENDING =
+      new Need(LATE_VECTORS, "embedding a text later", "embed_later");
 
   private static final Need NONE = new Need(FIRST, "", "");
 
@@ -176,6 +181,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (Standby.isFirst(definition)) {
+      return new Need(LATE_VECTORS, "a first embedding", "standby_embedding");
+    }
     if (definition.getLastColumn() != 0) {
       return new Need(DOCUMENTS, "a standby embedding", "standby_embedding");
     }
@@ -245,6 +253,11 @@ public final class FeatureLevels {
   private static Need ofFields(Upsert upsert) {
     if (upsert.getExpiresAtMs() != 0 || !upsert.getKeyId().isEmpty()) {
       return new Need(LATER, "a field of a later release", "");
+    }
+    for (int i = 0; i < upsert.getNamedVectorsCount(); i++) {
+      if (upsert.getNamedVectors(i).getPending()) {
+        return PENDING;
+      }
     }
     return upsert.getNamedVectorsCount() > 0 ? new Need(SEARCH, "a named vector", "") : NONE;
   }

@@ -26,12 +26,20 @@ public final class Standby {
         : Optional.empty();
   }
 
+  /** Whether the standby is the only embedding, because the collection was created without one. */
+  public static boolean isFirst(CollectionDefinition definition) {
+    return definition.hasStandby() && definition.getEmbeddingJson().isEmpty();
+  }
+
   /** The definition in which the two embeddings have changed places. */
   public static CollectionDefinition exchanged(CollectionDefinition definition) {
     Embedding former = Embedding.serving(definition);
     Embedding next = of(definition).orElseThrow();
     var changed =
         definition.toBuilder().setEmbeddingJson(next.json()).setEmbeddingColumn(next.column());
+    if (isFirst(definition)) {
+      return changed.clearStandby().build();
+    }
     changed.getStandbyBuilder().setJson(former.json()).setColumn(former.column());
     return (next.isColumn() ? changed : changed.clearEmbeddingColumn()).build();
   }
@@ -97,6 +105,14 @@ public final class Standby {
     }
     if (served == serving) {
       return definition;
+    }
+    if (served == 0 && definition.getDimension() == 0) {
+      // The collection had no embedding yet.
+      return definition.toBuilder()
+          .clearStandby()
+          .clearEmbeddingJson()
+          .clearEmbeddingColumn()
+          .build();
     }
     return of(definition).filter(other -> other.column().getNumber() == served).isPresent()
         ? exchanged(definition)

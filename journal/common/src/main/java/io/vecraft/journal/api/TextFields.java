@@ -18,9 +18,6 @@ public final class TextFields {
   /** The text field that the sync of a folder adds. */
   public static final String FILE_NAMES = "sync.names";
 
-  /** With this annotation set to {@code true}, a collection without an embedding has passages. */
-  public static final String PASSAGES = "vecraft.passages";
-
   private static final Pattern LOCAL_MODEL = Pattern.compile("\"provider\"\\s*:\\s*\"onnx\"");
 
   private TextFields() {}
@@ -59,10 +56,19 @@ public final class TextFields {
     return LOCAL_MODEL.matcher(definition.getEmbeddingJson()).find();
   }
 
-  /** Whether hits show the passages of their texts. */
+  /**
+   * Whether hits can show the passages of their texts. A model without passages reads a text whole.
+   */
   public static boolean hasPassages(CollectionDefinition definition) {
     return definition.getEmbeddingColumn().getPassages()
-        || (definition.getEmbeddingJson().isEmpty()
-            && definition.getAnnotationsOrDefault(PASSAGES, "").equals("true"));
+        || (definition.getEmbeddingJson().isEmpty() && definition.containsTextFields(DEFAULT));
+  }
+
+  /** Whether they do so unasked. A record with a vector of its own usually is a passage already. */
+  public static boolean showsPassages(CollectionDefinition definition) {
+    return hasPassages(definition)
+        && (definition.hasEmbeddingColumn()
+            || (definition.getDimension() == 0 && definition.getVectorsCount() == 0)
+            || definition.containsTextFields(FILE_NAMES));
   }
 }

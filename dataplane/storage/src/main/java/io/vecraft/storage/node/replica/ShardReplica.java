@@ -26,6 +26,7 @@ import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.VersionTable;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -389,6 +390,11 @@ public final class ShardReplica extends ReplicaReads {
   @Override
   public int unlinkedVectors() {
     return measure(ShardState::unlinkedVectors).orElse(0);
+  }
+
+  @Override
+  public Map<String, Integer> pending() {
+    return measure(state -> state.named().pending()).orElse(Map.of());
   }
 
   @Override

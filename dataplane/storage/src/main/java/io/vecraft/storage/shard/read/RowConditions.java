@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterContext;
 import io.vecraft.index.text.Words;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.storage.read.FilterWords;
 import io.vecraft.storage.shard.state.ShardState;
@@ -40,13 +41,16 @@ final class RowConditions implements FilterContext {
 
   @Override
   public Optional<IntPredicate> byRow(Filter condition) {
-    if (condition instanceof Filter.HasVector(String name)) {
-      return Optional.of(state.hasVector(name));
+    if (condition instanceof Filter.HasVector(String name)
+        && Embedding.pendingColumn(name).isEmpty()) {
+      return Optional.of(state.hasVector(name, asOf));
     }
     deadline.check(work);
     Optional<RoaringBitmap> rows =
         switch (condition) {
           case Filter.Ids(List<String> ids) -> Optional.of(rowsOf(ids));
+          case Filter.HasVector(String name) ->
+              Embedding.pendingColumn(name).map(column -> state.named().pendingAt(column, asOf));
           case Filter.Words words -> rowsWith(words);
           default -> Optional.empty();
         };

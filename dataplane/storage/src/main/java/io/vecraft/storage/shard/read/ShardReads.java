@@ -96,7 +96,7 @@ public final class ShardReads {
     for (String id : ids) {
       int row = visibleRow(id.getBytes(StandardCharsets.UTF_8), stamp);
       if (row != NONE) {
-        found.add(large.admit(view(row, include), "ids"));
+        found.add(large.admit(view(row, include, stamp), "ids"));
       }
     }
     return found;
@@ -131,7 +131,7 @@ public final class ShardReads {
     List<RecordView> found = new ArrayList<>();
     var large = new LargeRecords();
     while (!large.fillPage() && matches.hasNext()) {
-      found.add(view(matches.next(), include));
+      found.add(view(matches.next(), include, stamp));
       large.add(found.getLast());
     }
     return found;
@@ -373,13 +373,18 @@ public final class ShardReads {
     return view(row, include, Stamp.INFINITY);
   }
 
-  private RecordView view(int row, Include include, long stamp) {
-    PayloadLog.Version version = payloads.version(rows.payload(row));
+  /** The same without the vectors that arrived after a timestamp. */
+  public RecordView view(int row, Include include, long stamp) {
+    long payload = rows.payload(row);
+    PayloadLog.Version version =
+        include.metadata()
+            ? payloads.version(payload)
+            : new PayloadLog.Version(payloads.id(payload), NO_BYTES);
     boolean vector = include.vector() && state.defaultOrdinal(row) != NONE;
     return new RecordView(
         version.text(),
         rows.begin(row),
-        include.metadata() ? version.metadata() : NO_BYTES,
+        version.metadata(),
         vector ? vectors.read(rows.ordinal(row)) : NO_VECTOR,
         include.vector() ? state.named().read(row, stamp) : List.of());
   }

@@ -17,6 +17,7 @@ final class Carriers implements AutoCloseable {
 
   private final RowStore store = RowStore.create(FORMAT);
   private volatile int end;
+  private volatile int last = VersionTable.NONE;
 
   /** The row that carries the slot of a version, or {@link VersionTable#NONE}. */
   int of(int version) {
@@ -34,9 +35,15 @@ final class Carriers implements AutoCloseable {
     if (store.capacity() <= version) {
       store.ensure((long) version + STEP);
     }
+    last = carrier;
     VarHandle.releaseFence();
     store.setInt(version, 0, carrier + 1);
     end = Math.max(end, version + 1);
+  }
+
+  /** The newest row that carries a slot. */
+  int last() {
+    return last;
   }
 
   boolean isEmpty() {

@@ -3,6 +3,7 @@ package io.vecraft.storage.shard.state;
 import io.vecraft.index.memory.ChunkEditor;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
+import io.vecraft.index.text.Spans;
 import io.vecraft.proto.journal.PassageVector;
 import io.vecraft.storage.shard.format.Part;
 import io.vecraft.storage.shard.format.ShardContents;
@@ -64,6 +65,13 @@ final class PassageSpans implements RowOrdinals, AutoCloseable {
     }
     size = end;
     return first;
+  }
+
+  Spans of(int first) {
+    return new Spans(
+        count(first),
+        i -> store.getInt((long) first + i, START),
+        i -> store.getInt((long) first + i, END));
   }
 
   /** A passage without its vector. */

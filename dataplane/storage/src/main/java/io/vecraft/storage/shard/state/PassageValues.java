@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.index.text.Spans;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
 import io.vecraft.storage.shard.format.Floats;
@@ -57,9 +58,9 @@ public final class PassageValues implements NamedValues {
     return spans.current();
   }
 
-  /** The passages of a slot without their vectors; none for no slot. */
-  public List<PassageVector> spans(long slot) {
-    return ordinals(slot).mapToObj(ordinal -> spans.read(ordinal).build()).toList();
+  /** The passages of a row without their vectors. */
+  public Spans spans(int row) {
+    return spans.of(spans.ordinal(row));
   }
 
   private IntStream ordinals(long slot) {

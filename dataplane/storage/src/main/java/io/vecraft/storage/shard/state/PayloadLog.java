@@ -4,6 +4,7 @@ import io.vecraft.index.memory.ByteLog;
 import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.index.metadata.StoredJson;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -98,6 +99,23 @@ public final class PayloadLog implements AutoCloseable {
   public byte[] metadata(long position) {
     byte[] entry = log.read(position);
     return Arrays.copyOfRange(entry, HEADER + idLength(entry), entry.length);
+  }
+
+  /** The metadata of a version, left in its place. */
+  public StoredJson stored(long position) {
+    int start = HEADER + idLength(log.read(position, 0, HEADER));
+    int size = log.length(position) - start;
+    return new StoredJson() {
+      @Override
+      public int length() {
+        return size;
+      }
+
+      @Override
+      public void copy(int from, byte[] into, int offset, int length) {
+        log.copy(position, start + from, into, offset, length);
+      }
+    };
   }
 
   /** The length of the id and the metadata of a version. */

@@ -128,7 +128,8 @@ public final class ShardCut {
       ShardState state =
           new ShardState(id, memory, shape.with(schema), stamp, contents.compacted());
       state.define(shape);
-      TextPart.stored(directory, contents).ifPresent(state.text()::restore);
+      TextPart.stored(directory, contents)
+          .ifPresent(stored -> state.text().restore(stored, TextPart.hasPlaces(contents)));
       return state;
     } catch (IOException | RuntimeException e) {
       closeAll(opened, e);

@@ -510,13 +510,14 @@ public final class ShardState implements AutoCloseable {
   }
 
   /** Which rows have the vector of that name; none if the name is unknown. */
-  public IntPredicate hasVector(String name) {
+  public IntPredicate hasVector(String name, long stamp) {
     requireEmbedding(name);
     if (name.equals(NamedVectors.DEFAULT)) {
       return row -> rows.ordinal(row) != NONE;
     }
     Optional<SlotTable> slots = named.find(name).map(VectorColumn::slots);
-    return row -> slots.isPresent() && slots.get().slot(row) != SlotTable.NONE;
+    int end = rows.firstAbove(stamp);
+    return row -> slots.isPresent() && slots.get().slotAt(row, end) >= 0;
   }
 
   /** The index of the text fields. */

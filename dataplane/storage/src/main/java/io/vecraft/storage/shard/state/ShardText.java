@@ -6,6 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.index.text.IndexedField;
+import io.vecraft.index.text.PassageWords;
 import io.vecraft.index.text.TextIndex;
 import io.vecraft.index.text.TextRows;
 import io.vecraft.index.text.TextView;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.roaringbitmap.RoaringBitmap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,10 +88,14 @@ public final class ShardText implements AutoCloseable {
   }
 
   /** Continues from the files of a checkpoint, if they have the fields of the definition. */
-  synchronized void restore(TextIndex.Stored stored) {
+  synchronized void restore(TextIndex.Stored stored, boolean hasPlaces) {
     List<IndexedField> fields = fields();
     close();
     use(fields, Optional.of(stored));
+    // The index of an earlier release lacks the places of passages, and serves until it is rebuilt.
+    if (!hasPlaces && fields.stream().anyMatch(IndexedField::isText) && rows.hasLongRecord()) {
+      replace(List.of(indexes.getFirst(), new TextIndex(fields, rows, Optional.empty())));
+    }
   }
 
   private List<IndexedField> fields() {
@@ -172,14 +178,29 @@ public final class ShardText implements AutoCloseable {
    * records.
    */
   public Optional<RoaringBitmap> rows(FieldPath path, Words words, int end, Deadline deadline) {
+    // To a filter, brackets are part of a key.
+    if (path.asTextField().size() > 1) {
+      return Optional.empty();
+    }
+
+    // Spellings change no term, so the oldest index with the field serves.
+    IndexedField field =
+        indexes.stream()
+            .flatMap(index -> index.fields().stream())
+            .filter(own -> own.path().equals(path) && own.analysis().equals(words.analysis()))
+            .findFirst()
+            .orElseGet(() -> new IndexedField(path, words.analysis()));
+    return nearView(field, end, deadline)
+        .map(view -> {
+          try (view) {
+            return view.rows(field, words, () -> check(deadline));
+          }
+        });
+  }
+
+  /** As {@link #view}, but empty if the field is not indexed or the index is far behind. */
+  public Optional<TextView> nearView(IndexedField field, int end, Deadline deadline) {
     while (true) {
-      // Spellings change no term, so the oldest index with the field serves.
-      IndexedField field =
-          indexes.stream()
-              .flatMap(index -> index.fields().stream())
-              .filter(own -> own.path().equals(path) && own.analysis().equals(words.analysis()))
-              .findFirst()
-              .orElseGet(() -> new IndexedField(path, words.analysis()));
       Optional<TextIndex> index =
           find(List.of(field)).filter(i -> !i.isPaused() && end - i.indexed() <= BACKLOG_MAX);
       if (index.isEmpty()) {
@@ -188,9 +209,7 @@ public final class ShardText implements AutoCloseable {
       check(deadline);
       Optional<TextView> view = view(index.get(), end, deadline.remainingNanos());
       if (view.isPresent()) {
-        try (TextView open = view.get()) {
-          return Optional.of(open.rows(field, words, () -> check(deadline)));
-        }
+        return view;
       }
     }
   }
@@ -318,6 +337,15 @@ public final class ShardText implements AutoCloseable {
     @Override
     public int size() {
       return versions.size();
+    }
+
+    boolean hasLongRecord() {
+      return IntStream.range(0, size())
+          .anyMatch(row ->
+              PassageWords.mayBeIndexed(
+                  (int)
+                      ((row + 1 < size() ? versions.payload(row + 1) : payloads.size())
+                          - versions.payload(row))));
     }
 
     long work() {

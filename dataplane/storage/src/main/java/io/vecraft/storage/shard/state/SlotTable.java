@@ -18,6 +18,9 @@ import java.util.List;
 public final class SlotTable implements RowOrdinals, AutoCloseable {
   public static final long NONE = VersionTable.NONE;
 
+  /** Is stored for a version that was written before its value was made. */
+  static final long PENDING = -2;
+
   static final int ROW_BYTES = Long.BYTES + Integer.BYTES;
   private static final RowFormat FORMAT = new RowFormat("slots", ROW_BYTES, true);
   private static final int LIVE = Long.BYTES;
@@ -25,6 +28,7 @@ public final class SlotTable implements RowOrdinals, AutoCloseable {
 
   private final RowStore store;
   private final Carriers carriers = new Carriers();
+  private final PendingRows pending = new PendingRows();
 
   /** Written once, before {@link #end} leaves 0. */
   private int first;
@@ -58,20 +62,48 @@ public final class SlotTable implements RowOrdinals, AutoCloseable {
   /** The slot of a row, which may be {@link VersionTable#NONE}. */
   public long slot(int row) {
     long own = ownSlot(row);
-    return own != NONE ? own : ownSlot(carriers.of(row));
+    return own >= 0 ? own : ownSlot(carriers.of(row));
+  }
+
+  /** What a row had when there were so many rows: a slot, none, or {@link #PENDING}. */
+  long slotAt(int row, int rows) {
+    long own = ownSlot(row);
+    int carrier = own >= 0 ? VersionTable.NONE : carriers.of(row);
+    return carrier != VersionTable.NONE && carrier < rows ? ownSlot(carrier) : own;
+  }
+
+  /** Whether a version has got its value from this row or a later one. */
+  public boolean hasAttachedFrom(int row) {
+    return carriers.last() >= row;
+  }
+
+  PendingRows pending() {
+    return pending;
   }
 
   Carriers carriers() {
     return carriers;
   }
 
-  /** Finds the {@link #carriers} of a table that was opened. */
-  void findCarriers(VersionTable rows) {
+  /** Finds the {@link #carriers} and the {@link #pending} rows of a table that was opened. */
+  void findLateValues(VersionTable rows) {
     for (int row = first; row < end; row++) {
-      if (rows.kind(row) == RowKind.EMBEDDED && ownSlot(row) != NONE) {
-        carriers.set(rows.previous(row), row);
+      boolean carries = rows.kind(row) == RowKind.EMBEDDED && ownSlot(row) != NONE;
+      int version = rows.previous(row);
+      if ((carries || rows.kind(row).effective()) && slotAt(version, row) == PENDING) {
+        pending.end(version, row);
+      }
+      if (carries) {
+        carriers.set(version, row);
+      } else if (ownSlot(row) == PENDING) {
+        pending.add(row);
       }
     }
+  }
+
+  /** Whether {@link #findLateValues} would find any. */
+  boolean hasLateValues() {
+    return !carriers.isEmpty() || pending.wasUsed();
   }
 
   private long ownSlot(int row) {

@@ -20,6 +20,7 @@ import java.util.Optional;
  */
 public final class TextPart implements AutoCloseable {
   private static final String ROWS = "rows";
+  private static final String PLACES = "places";
 
   private final Optional<TextCommit> commit;
 
@@ -33,6 +34,10 @@ public final class TextPart implements AutoCloseable {
         .find(TEXT)
         .map(part ->
             new TextIndex.Stored(directory, part.files(), Math.toIntExact(part.number(ROWS))));
+  }
+
+  static boolean hasPlaces(ShardContents contents) {
+    return contents.find(TEXT).filter(part -> part.numbers().containsKey(PLACES)).isPresent();
   }
 
   /** Whether the damage is in a file of the text index. */
@@ -63,7 +68,7 @@ public final class TextPart implements AutoCloseable {
     if (commit.isEmpty()) {
       return contents;
     }
-    Map<String, Long> numbers = Map.of(ROWS, (long) commit.get().rows());
+    Map<String, Long> numbers = Map.of(ROWS, (long) commit.get().rows(), PLACES, 1L);
     var part =
         new Part(TEXT, "", TEXT_VERSION, true, numbers, commit.get().write(directory, generation));
     return contents.with(List.of(part));

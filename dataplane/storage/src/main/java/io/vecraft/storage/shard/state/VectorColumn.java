@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.shard.format.Part;
 import io.vecraft.storage.shard.format.ShardContents;
@@ -52,7 +53,7 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
         SlotTable.open(directory, part.files(), (int) part.number(FIRST), (int) part.number(END));
     opened.add(slots);
     if (part.numbers().containsKey(CARRIED)) {
-      slots.findCarriers(rows);
+      slots.findLateValues(rows);
     }
     NamedValues values =
         switch (shape.kind()) {
@@ -76,9 +77,12 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
     };
   }
 
-  /** The value of a row. */
-  public Optional<NamedVector> read(int row) {
-    long slot = slots.slot(row);
+  /** The value that a row had when there were so many rows. */
+  public Optional<NamedVector> read(int row, int rows) {
+    long slot = slots.slotAt(row, rows);
+    if (slot == SlotTable.PENDING) {
+      return Optional.of(Embedding.pending(name));
+    }
     return slot == SlotTable.NONE
         ? Optional.empty()
         : Optional.of(values.read(slot).setName(name).build());
@@ -93,7 +97,7 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
     Map<String, Long> numbers = new HashMap<>(shape.numbers());
     numbers.put(FIRST, (long) slots.first());
     numbers.put(END, (long) end);
-    if (!slots.carriers().isEmpty()) {
+    if (slots.hasLateValues()) {
       numbers.put(CARRIED, 1L);
     }
     NamedValues.Cut rest = values.cut(name, rows);

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.roaringbitmap.RoaringBitmap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -206,16 +208,26 @@ public final class VectorColumns implements AutoCloseable {
     for (int i = 0; i < all.size(); i++) {
       VectorColumn column = all.get(i);
       long before = column.slots().slot(previous);
-      long slot = keepOthers ? before : SlotTable.NONE;
+      long had = column.slots().slotAt(previous, rows.size());
+      long slot = keepOthers ? had : SlotTable.NONE;
       Optional<NamedVector> vector = NamedVectors.find(given, column.name());
       if (vector.isPresent() && takes(column, stamp)) {
-        slot = column.values().store(vector.get(), before);
+        slot =
+            vector.get().getPending()
+                ? SlotTable.PENDING
+                : column.values().store(vector.get(), before);
         if (slot == SlotTable.NONE && VectorKind.of(vector.get()).isPresent()) {
           LOG.warn("a value of vector {} does not fit its definition", column.name());
         }
       }
-      if (slot != SlotTable.NONE || before != SlotTable.NONE) {
-        int change = (slot == SlotTable.NONE ? 0 : 1) - (before == SlotTable.NONE ? 0 : 1);
+      if (slot == SlotTable.PENDING) {
+        column.slots().pending().add(rows.size());
+      }
+      if (had == SlotTable.PENDING) {
+        column.slots().pending().end(previous, rows.size());
+      }
+      if (slot != SlotTable.NONE || had != SlotTable.NONE) {
+        int change = (slot < 0 ? 0 : 1) - (before == SlotTable.NONE ? 0 : 1);
         column.slots().set(rows.size(), slot, change);
       }
     }
@@ -254,6 +266,9 @@ public final class VectorColumns implements AutoCloseable {
     }
     rows.append(stamp, payload, version, VersionTable.NONE, operation, RowKind.EMBEDDED);
     for (VectorColumn column : filled) {
+      if (column.slots().slotAt(version, carrier) == SlotTable.PENDING) {
+        column.slots().pending().end(version, carrier);
+      }
       column.slots().carriers().set(version, carrier);
       column.values().index(version, column.slots().slot(carrier), SlotTable.NONE);
     }
@@ -261,24 +276,55 @@ public final class VectorColumns implements AutoCloseable {
 
   /** The values of a row without those that were attached after a timestamp. */
   public List<NamedVector> read(int row, long stamp) {
-    var values = new ArrayList<NamedVector>(0);
-    for (VectorColumn column : columns) {
-      // In this order, because a value may be attached in between.
-      Optional<NamedVector> value = column.read(row);
-      int carrier = column.slots().carriers().of(row);
-      if (carrier == VersionTable.NONE || rows.begin(carrier) <= stamp) {
-        value.ifPresent(values::add);
-      }
+    List<VectorColumn> all = columns;
+    if (all.isEmpty()) {
+      return List.of();
     }
-    return values;
+    int end = rows.firstAbove(stamp);
+    return all.stream().flatMap(column -> column.read(row, end).stream()).toList();
   }
 
-  /** The values of a row, by name. */
-  public List<NamedVector> read(int row) {
-    List<VectorColumn> all = columns;
-    return all.isEmpty()
-        ? List.of()
-        : all.stream().flatMap(column -> column.read(row).stream()).toList();
+  /** The newest value that a version or an earlier one of its record has in a column. */
+  public Optional<NamedVector> lastValue(int row, String name) {
+    Optional<VectorColumn> column = find(name);
+    for (int at = row;
+        column.isPresent() && at >= 0 && !rows.isHidden(at);
+        at = rows.previous(at)) {
+      if (column.get().slots().slot(at) != SlotTable.NONE) {
+        return column.get().read(at, Integer.MAX_VALUE);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The rows that are visible at a timestamp, and wait for their value in a column. */
+  public RoaringBitmap pendingAt(String name, long stamp) {
+    var found = new RoaringBitmap();
+    int end = rows.firstAbove(stamp);
+    find(name)
+        .map(VectorColumn::slots)
+        .ifPresent(slots ->
+            slots
+                .pending()
+                .possibleAt(end)
+                .forEach((int row) -> {
+                  if (slots.slotAt(row, end) == SlotTable.PENDING && rows.visible(row, stamp)) {
+                    found.add(row);
+                  }
+                }));
+    return found;
+  }
+
+  /** The records that wait now, by column. */
+  public Map<String, Integer> pending() {
+    var counts = new HashMap<String, Integer>();
+    for (VectorColumn column : columns) {
+      int count = column.slots().pending().count();
+      if (count > 0) {
+        counts.put(column.name(), count);
+      }
+    }
+    return counts;
   }
 
   /** What a checkpoint of this moment holds; called while no other thread applies. */

@@ -1,139 +1,189 @@
 package io.vecraft.storage.shard.task;
 
-import com.google.common.primitives.Floats;
 import io.vecraft.common.Deadline;
-import io.vecraft.index.filter.FieldPath;
-import io.vecraft.index.metadata.FieldTexts;
-import io.vecraft.index.text.Analysis;
+import io.vecraft.index.metadata.StoredJson;
+import io.vecraft.index.text.IndexedField;
 import io.vecraft.index.text.PassageWords;
+import io.vecraft.index.text.Spans;
+import io.vecraft.index.text.TextOutline;
+import io.vecraft.index.text.TextView;
 import io.vecraft.journal.api.TextFields;
-import io.vecraft.proto.journal.PassageVector;
-import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.storage.FoundPassage;
 import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.proto.storage.VectorQuery;
-import io.vecraft.storage.read.PassageSplitter;
-import io.vecraft.storage.read.PassageTexts;
 import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardText;
 import io.vecraft.storage.shard.state.VectorColumn;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Chooses the passages that a hit shows: by the sum of their similarity to the query's vector and
- * their score by its words, each scaled to 0..1 within the record. The shard does it, so that a
- * long text need not leave it. Used by one thread.
+ * their score by its words, each scaled to 0..1 within the record. It decodes only these of the
+ * text. Used by one thread.
  */
-final class BestPassages {
-  private static final FieldPath TEXT = FieldPath.parse(TextFields.DEFAULT);
-  private static final FieldPath FORMAT = FieldPath.parse("text_format");
-  private static final PassageSplitter WITHOUT_MODEL =
-      new PassageSplitter(text -> Math.ceilDiv(text.length(), 4), 256, 256);
+final class BestPassages implements AutoCloseable {
+  /** What comparing or counting a passage costs, as the {@link WorkLimit} counts. */
+  private static final int PASSAGE_WORK = 50;
 
   private final ShardState state;
-  private final Optional<PassageValues> column;
-  private final int limit;
-  private final Optional<PassageSearch> byVector;
-  private final Optional<PassageWords> byWords;
+  private final PassageChoice choice;
+  private final long asOf;
+  private final WorkLimit limit;
   private final Deadline deadline;
+  private final Optional<PassageValues> column;
+  private final Optional<PassageSearch> byVector;
+  private final IndexedField field;
+  private final PassageWords words;
+  private Optional<TextView> view = Optional.empty();
+  private boolean hasAskedIndex;
 
-  private BestPassages(
-      ShardState state, Optional<PassageValues> column, PassageChoice choice, Deadline deadline) {
+  // By passage; they are reused for each record.
+  private float[] similarities = new float[0];
+  private float[] wordScores = new float[0];
+  private float[] sums = new float[0];
+
+  BestPassages(
+      ShardState state, PassageChoice choice, long asOf, WorkLimit limit, Deadline deadline) {
     this.state = state;
-    this.column = column;
-    this.limit = choice.getLimit();
+    this.choice = choice;
+    this.asOf = asOf;
+    this.limit = limit;
     this.deadline = deadline;
+    this.column =
+        state
+            .named()
+            .find(choice.getVector().getName())
+            .map(VectorColumn::values)
+            .filter(PassageValues.class::isInstance)
+            .map(PassageValues.class::cast);
     this.byVector =
-        choice.getVector().getDense().isEmpty()
-            ? Optional.empty()
-            : Optional.of(
+        column
+            .filter(_ -> !choice.getVector().getDense().isEmpty())
+            .map(values ->
                 new PassageSearch(
                     state,
-                    column.orElseThrow(),
+                    values,
                     VectorQuery.newBuilder().setVector(choice.getVector()).build(),
-                    deadline));
-    TextField field = choice.getAnalysis();
-    this.byWords =
-        choice.getWordsCount() == 0
-            ? Optional.empty()
-            : Optional.of(
-                new PassageWords(
-                    Analysis.of(field.getLanguage(), field.getRevision()),
-                    choice.getWordsList(),
-                    choice.getGroupsList().stream().map(TextTasks::group).toList()));
-  }
-
-  /** Empty if the shard lacks the column that the choice names. */
-  static Optional<BestPassages> of(ShardState state, PassageChoice choice, Deadline deadline) {
-    if (choice.getVector().getName().isEmpty()) {
-      return Optional.of(new BestPassages(state, Optional.empty(), choice, deadline));
-    }
-    return state
-        .named()
-        .find(choice.getVector().getName())
-        .map(VectorColumn::values)
-        .filter(PassageValues.class::isInstance)
-        .map(column ->
-            new BestPassages(state, Optional.of((PassageValues) column), choice, deadline));
+                    deadline,
+                    limit));
+    this.field = ShardText.field(TextFields.DEFAULT, choice.getAnalysis());
+    this.words =
+        new PassageWords(
+            field.analysis(),
+            choice.getWordsList(),
+            choice.getGroupsList().stream().map(TextTasks::group).toList());
   }
 
   /** The best first; none if the record's vectors are not those of its text. */
   List<FoundPassage> in(int row) {
-    deadline.check("choosing passages");
-    byte[] metadata = state.payloads().metadata(state.rows().payload(row));
-    String text = String.join("", FieldTexts.of(metadata, TEXT).texts());
-    boolean isMarkdown = FieldTexts.of(metadata, FORMAT).texts().contains("markdown");
-    List<PassageVector> spans =
+    Optional<Spans> embedded =
         column
-            .map(values -> values.spans(values.vectors().ordinal(row)))
-            .orElseGet(() -> split(text));
-    List<String> parts = PassageTexts.of(text, spans);
-    if (parts.isEmpty()) {
+            .filter(_ -> state.hasVector(choice.getVector().getName(), asOf).test(row))
+            .map(values -> values.spans(row));
+    boolean isCompared = embedded.isPresent() && byVector.isPresent();
+    if (choice.hasMinScore() && !isCompared) {
       return List.of();
     }
-    Optional<float[]> similarities = byVector.map(search -> search.scores(row));
-    double[] sums = new double[parts.size()];
-    similarities.ifPresent(scores -> addScaled(scores, sums));
-    byWords.filter(_ -> parts.size() > 1).ifPresent(words -> addScaled(words.scores(parts), sums));
-    return IntStream.range(0, sums.length)
-        .boxed()
-        .sorted(Comparator.comparingDouble(i -> -sums[i]))
-        .limit(limit)
-        .map(i -> {
-          FoundPassage.Builder found =
-              FoundPassage.newBuilder()
-                  .setStart(spans.get(i).getStart())
-                  .setEnd(spans.get(i).getEnd())
-                  .setText(parts.get(i));
-          similarities.ifPresent(scores -> found.setScore(scores[i]));
-          byWords.ifPresent(words -> found.addAllRanges(words.ranges(parts.get(i))));
-          return PassagePlace.added(found, text, isMarkdown);
-        })
-        .toList();
+    StoredJson metadata = state.payloads().stored(state.rows().payload(row));
+    moveTo(row, metadata);
+    Spans spans = embedded.orElseGet(words.outline()::passages);
+    if (!words.outline().fits(spans)) {
+      return List.of();
+    }
+    score(row, spans, isCompared);
+    var found = new ArrayList<FoundPassage>();
+    while (found.size() < choice.getLimit()) {
+      int best = 0;
+      for (int i = 1; i < spans.count(); i++) {
+        best = sums[i] > sums[best] ? i : best;
+      }
+      boolean matches = isCompared || wordScores[best] > 0 || found.isEmpty();
+      if (sums[best] < 0 || (choice.getOnlyMatching() && !matches)) {
+        break;
+      }
+      sums[best] = -1;
+      FoundPassage.Builder passage =
+          cite(metadata, spans.start(best), spans.end(best)).setWordScore(wordScores[best]);
+      found.add((isCompared ? passage.setScore(similarities[best]) : passage).build());
+    }
+    return found;
   }
 
-  private static void addScaled(float[] scores, double[] sums) {
-    double least = Floats.min(scores);
-    double range = Floats.max(scores) - least;
-    for (int i = 0; range > 0 && i < sums.length; i++) {
-      sums[i] += (scores[i] - least) / range;
+  private void moveTo(int row, StoredJson metadata) {
+    Runnable check =
+        () -> {
+          deadline.check("choosing passages");
+          limit.spend(PASSAGE_WORK);
+        };
+    check.run();
+    boolean isLong = PassageWords.mayBeIndexed(metadata.length());
+    if (isLong && !hasAskedIndex) {
+      hasAskedIndex = true;
+      int end = state.rows().firstAbove(asOf);
+      view =
+          limit.applies()
+              ? state.text().refreshedView(List.of(field), end)
+              : state.text().nearView(field, end, deadline);
+    }
+    if (!isLong || view.isEmpty() || !words.moveTo(view.get(), field, row, check)) {
+      limit.spend((long) WorkLimit.ANALYSED_BYTE * metadata.length());
+      words.moveTo(metadata.bytes(0, metadata.length()), check);
     }
   }
 
-  private List<PassageVector> split(String text) {
-    var spans = new ArrayList<PassageVector>();
-    int units = 0;
-    int end = 0;
-    for (PassageSplitter.Span span : WITHOUT_MODEL.split(text, deadline)) {
-      int start = end + text.codePointCount(units, span.start());
-      end = start + text.codePointCount(span.start(), span.end());
-      units = span.end();
-      spans.add(PassageVector.newBuilder().setStart(start).setEnd(end).build());
+  /** A passage below the threshold gets a negative sum. */
+  private void score(int row, Spans spans, boolean isCompared) {
+    int count = spans.count();
+    limit.spend((long) PASSAGE_WORK * count);
+    if (sums.length < count) {
+      sums = new float[count + count / 4];
+      similarities = sums.clone();
+      wordScores = sums.clone();
     }
-    return spans;
+    Arrays.fill(sums, 0, count, 0);
+    words.score(spans, wordScores);
+    addScaled(wordScores, count);
+    if (isCompared) {
+      byVector.orElseThrow().score(row, similarities);
+      addScaled(similarities, count);
+    }
+    for (int i = 0; choice.hasMinScore() && i < count; i++) {
+      sums[i] = similarities[i] < choice.getMinScore() ? -1 : sums[i];
+    }
+  }
+
+  private void addScaled(float[] scores, int count) {
+    double least = scores[0];
+    double most = scores[0];
+    for (int i = 1; i < count; i++) {
+      least = Math.min(least, scores[i]);
+      most = Math.max(most, scores[i]);
+    }
+    for (int i = 0; most > least && i < count; i++) {
+      sums[i] += (float) ((scores[i] - least) / (most - least));
+    }
+  }
+
+  private FoundPassage.Builder cite(StoredJson metadata, int start, int end) {
+    limit.spend((long) WorkLimit.ANALYSED_BYTE * (end - start));
+    TextOutline.Cited cited =
+        words.outline().cite(metadata, start, end, text -> words.ranges(text, start));
+    return FoundPassage.newBuilder()
+        .setStart(start)
+        .setEnd(end)
+        .setText(cited.text())
+        .addAllRanges(cited.ranges())
+        .setLine(cited.line())
+        .setPage(cited.page())
+        .setHeading(cited.heading());
+  }
+
+  @Override
+  public void close() {
+    view.ifPresent(TextView::close);
   }
 }

@@ -2,13 +2,15 @@ package io.vecraft.storage.shard.task;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.UnsafeByteOperations;
+import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.Projection;
+import io.vecraft.index.metadata.StoredJson;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
-import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.proto.storage.VersionsTask;
 import io.vecraft.storage.read.AnswerSize;
@@ -17,27 +19,25 @@ import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.shard.format.Floats;
 import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.VersionTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
 final class FetchTasks {
   private final ShardReads reads;
   private final long asOf;
   private final WorkLimit limit;
-  private final Function<PassageChoice, Optional<BestPassages>> passages;
+  private final ShardState state;
+  private final Deadline deadline;
   private long bytes;
 
-  FetchTasks(
-      ShardReads reads,
-      long asOf,
-      WorkLimit limit,
-      Function<PassageChoice, Optional<BestPassages>> passages) {
-    this.passages = passages;
+  FetchTasks(ShardState state, ShardReads reads, long asOf, WorkLimit limit, Deadline deadline) {
+    this.state = state;
+    this.deadline = deadline;
     this.limit = limit;
     this.reads = reads;
     this.asOf = asOf;
@@ -55,26 +55,46 @@ final class FetchTasks {
   }
 
   FetchedRecords fetch(FetchTask task, int[] rows) {
-    var include = new Include(task.getMetadata(), task.getVectors());
-    Projection fields =
+    if (task.getEarlierPassages()) {
+      return earlier(task.getOnlyVector(), rows);
+    }
+    try (BestPassages best =
+        task.hasPassages()
+            ? new BestPassages(state, task.getPassages(), asOf, limit, deadline)
+            : null) {
+      return records(task, rows, Optional.ofNullable(best));
+    }
+  }
+
+  private FetchedRecords earlier(String column, int[] rows) {
+    var found = FetchedRecords.newBuilder();
+    for (int row : rows) {
+      state.named().lastValue(row, column).ifPresent(found.addRecordsBuilder()::addVectors);
+    }
+    return found.build();
+  }
+
+  private FetchedRecords records(FetchTask task, int[] rows, Optional<BestPassages> best) {
+    boolean isCut = task.getMetadata() && (task.getFieldsCount() > 0 || task.getWithoutText());
+    var include = new Include(task.getMetadata() && !isCut, task.getVectors());
+    Projection asked =
         Projection.of(
             Lists.transform(task.getFieldsList(), path -> new FieldPath(path.getKeysList())));
     var found = FetchedRecords.newBuilder();
     var large = new LargeRecords();
-    Optional<BestPassages> best =
-        task.hasPassages() ? passages.apply(task.getPassages()) : Optional.empty();
+    Projection fields = task.getWithoutText() ? asked.without(TextFields.DEFAULT) : asked;
     // One record at a time, because the whole list might not fit into the heap.
     for (int row : rows) {
       if (row == VersionTable.NONE) {
         continue;
       }
-      RecordView view = reads.view(row, include);
+      RecordView view = reads.view(row, include, asOf);
       limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
-      StoredRecord record = record(view, task, fields);
+      StoredRecord.Builder read = record(view, task, isCut ? cut(row, fields) : view.metadata());
       if (best.isPresent()) {
-        limit.requireNone();
-        record = record.toBuilder().addAllPassages(best.get().in(row)).build();
+        read.addAllPassages(best.get().in(row));
       }
+      StoredRecord record = read.build();
       if (task.getOnlyLargeCount()) {
         large.admit(view, "k");
       } else {
@@ -86,12 +106,18 @@ final class FetchTasks {
     return found.build();
   }
 
-  private static StoredRecord record(RecordView view, FetchTask task, Projection fields) {
+  private byte[] cut(int row, Projection fields) {
+    StoredJson metadata = state.payloads().stored(state.rows().payload(row));
+    limit.spend(metadata.length() / WorkLimit.RECORD_BYTES);
+    return fields.apply(metadata);
+  }
+
+  private static StoredRecord.Builder record(RecordView view, FetchTask task, byte[] metadata) {
     var record =
         StoredRecord.newBuilder()
             .setId(view.id())
             .setVersion(view.version())
-            .setMetadata(UnsafeByteOperations.unsafeWrap(fields.apply(view.metadata())));
+            .setMetadata(UnsafeByteOperations.unsafeWrap(metadata));
     if (task.getOnlyVector().isEmpty() && view.vector().length > 0) {
       record.setVector(Floats.bytes(view.vector()));
     }
@@ -107,6 +133,6 @@ final class FetchTasks {
                     .build());
       }
     }
-    return record.build();
+    return record;
   }
 }

@@ -20,14 +20,17 @@ import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
+import org.roaringbitmap.RoaringBitmap;
 
 /** Ranks the records of a column by their nearest passage. Used by one thread. */
 final class PassageSearch {
   /** The passages that are first looked for, for each record; and how much a search grows. */
   private static final int FACTOR = 4;
 
+  private static final int COMPARED_PER_HIT = 20;
   private static final int BATCH = 1024;
 
   private final ShardState state;
@@ -35,8 +38,15 @@ final class PassageSearch {
   private final Metric metric;
   private final float[] query;
   private final Deadline deadline;
+  private final WorkLimit work;
 
-  PassageSearch(ShardState state, PassageValues column, VectorQuery query, Deadline deadline) {
+  PassageSearch(
+      ShardState state,
+      PassageValues column,
+      VectorQuery query,
+      Deadline deadline,
+      WorkLimit work) {
+    this.work = work;
     this.state = state;
     this.vectors = column.vectors();
     this.metric = vectors.config().metric();
@@ -44,8 +54,34 @@ final class PassageSearch {
     this.deadline = deadline;
   }
 
-  /** Looks for ever more passages, until they are of enough records and no tie is cut. */
+  /** Searches the vectors that had arrived by the timestamp, and counts the records that waited. */
   RankedIds nearest(
+      NearestTask task, Optional<TenantRows> tenant, Optional<Filter> filter, long asOf) {
+    String name = task.getQuery().getVector().getName();
+    int end = state.rows().firstAbove(asOf);
+    RankedIds found = amongAll(task, tenant, filter, asOf);
+    if (state
+        .named()
+        .find(name)
+        .filter(column -> column.slots().hasAttachedFrom(end))
+        .isPresent()) {
+      work.requireNone();
+      Filter arrived =
+          new Filter.And(List.of(filter.orElse(Filter.ALL), new Filter.HasVector(name)));
+      found = amongAll(task, tenant, Optional.of(arrived), asOf);
+    }
+    RoaringBitmap waiting = state.named().pendingAt(name, asOf);
+    long pending = 0;
+    if (!waiting.isEmpty()) {
+      var matching = new MatchingRows(state, tenant, filter, asOf, deadline);
+      matching.restrictTo(waiting);
+      pending = matching.count();
+    }
+    return found.toBuilder().setPending(pending).build();
+  }
+
+  /** Looks for ever more passages, until they are of enough records and no tie is cut. */
+  private RankedIds amongAll(
       NearestTask task, Optional<TenantRows> tenant, Optional<Filter> filter, long asOf) {
     int limit = task.getLimit();
     int first = limit * (int) Math.min(FACTOR, Math.ceil(vectors.perRecord())) + 1;
@@ -54,6 +90,7 @@ final class PassageSearch {
     boolean selects = limit < tenant.map(TenantRows::records).orElseGet(state::records);
     for (int k = first; selects && k < VectorIndex.K_MAX; k *= FACTOR) {
       // Estimates would be of passages, and the coordinator counts records.
+      work.spend((long) WorkLimit.COMPARISON * Math.min(vectors.size(), COMPARED_PER_HIT * k));
       NearestTask wider = task.toBuilder().setLimit(k).clearEstimatesSuffice().build();
       ShardSearch.Found found =
           new ShardSearch(state, tenant, vectors, wider, query, asOf, deadline).find(filter, k);
@@ -114,21 +151,21 @@ final class PassageSearch {
   }
 
   /** The score of each passage of a row. */
-  float[] scores(int row) {
+  void score(int row, float[] scores) {
     int first = vectors.ordinal(row);
-    float[] scores = new float[vectors.count(row)];
-    for (int from = 0; from < scores.length; from += BATCH) {
-      int count = Math.min(BATCH, scores.length - from);
+    int all = vectors.count(row);
+    for (int from = 0; from < all; from += BATCH) {
+      int count = Math.min(BATCH, all - from);
       SearchResult hits = scan(first + from, count, count);
       for (int i = 0; i < hits.size(); i++) {
         scores[hits.ordinals()[i] - first] = score(hits.distances()[i]);
       }
     }
-    return scores;
   }
 
   private SearchResult scan(int first, int count, int k) {
     deadline.check("comparing passages");
+    work.spend((long) WorkLimit.COMPARISON * count);
     return vectors
         .index()
         .orElseThrow()

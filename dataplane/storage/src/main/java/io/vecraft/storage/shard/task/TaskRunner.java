@@ -53,8 +53,7 @@ public final class TaskRunner {
     this.text = Suppliers.memoize(() -> new TextTasks(state, tenant, asOf, deadline, limit));
     this.vectors = Suppliers.memoize(() -> new VectorTasks(state, tenant, asOf, deadline, limit));
     this.fields = Suppliers.memoize(() -> new FieldTasks(state, tenant, asOf, deadline));
-    this.records =
-        new FetchTasks(reads, asOf, limit, choice -> BestPassages.of(state, choice, deadline));
+    this.records = new FetchTasks(state, reads, asOf, limit, deadline);
     this.tenants = task -> TenantList.of(state, task, asOf, deadline);
     this.deletes = task -> DeleteList.of(state, tenant, task, asOf, deadline);
   }

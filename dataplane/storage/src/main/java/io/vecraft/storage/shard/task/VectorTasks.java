@@ -164,7 +164,7 @@ final class VectorTasks {
             task.hasFilter()
                 ? Optional.of(WireFilters.fromWire(task.getFilter()))
                 : Optional.empty());
-    IntPredicate hasVector = state.hasVector(name);
+    IntPredicate hasVector = state.hasVector(name, asOf);
     int[] found = new int[task.getIdsCount()];
     int count = 0;
     for (String id : new LinkedHashSet<>(task.getIdsList())) {
@@ -199,8 +199,7 @@ final class VectorTasks {
   }
 
   private PassageSearch search(PassageValues column, VectorQuery query) {
-    work.requireNone();
-    return new PassageSearch(state, column, query, deadline);
+    return new PassageSearch(state, column, query, deadline, work);
   }
 
   /** Compares every record that passes the filter and has the vector. */
@@ -209,7 +208,7 @@ final class VectorTasks {
     int[] rows =
         new MatchingRows(state, tenant, filter, asOf, deadline)
             .all().stream()
-                .filter(state.hasVector(task.getQuery().getVector().getName()))
+                .filter(state.hasVector(task.getQuery().getVector().getName(), asOf))
                 .toArray();
     return rows.length == 0 ? NOTHING : scored(rows, scores.get(), task.getLimit());
   }
@@ -420,7 +419,7 @@ final class VectorTasks {
     var query = new MaxSim(metric, floats(task.getVector()));
     return row -> {
       double sum = 0;
-      float[][] stored = floats(column.read(row).orElseThrow());
+      float[][] stored = floats(column.read(row, end).orElseThrow());
       for (float distance : query.distances(stored, this::checkTime)) {
         sum += score.applyAsDouble(metric, distance);
       }

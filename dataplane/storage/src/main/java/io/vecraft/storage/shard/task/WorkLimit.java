@@ -18,6 +18,12 @@ final class WorkLimit {
   /** Finding a row of a tenant, and reading the length of its text. */
   static final int TENANT_ROW = 10;
 
+  /** Finding the words in one byte of a text. */
+  static final int ANALYSED_BYTE = 2;
+
+  /** Comparing two vectors. */
+  static final int COMPARISON = 10;
+
   /** So many bytes of a record count as one posting. */
   static final int RECORD_BYTES = 8;
 

@@ -40,7 +40,10 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
   record State(long version, String vector, String vectors, String passages, String metadata) {
     static final State ABSENT = new State(0, "", "{}", "", "{}");
 
-    /** In place of the vector of a record from before a switch of the embedding. */
+    /**
+     * In place of the vector of a record that waited for it, or is from before a switch of the
+     * embedding.
+     */
     private static final String OUTDATED = "outdated";
 
     boolean isOutdated() {
@@ -169,7 +172,7 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
         fields.getOrDefault("id", ""),
         new State(
             Long.parseLong(fields.getOrDefault("version", "")),
-            fields.getOrDefault("vector", ""),
+            fields.containsKey("embed_later") ? State.OUTDATED : fields.getOrDefault("vector", ""),
             fields.getOrDefault("vectors", "{}"),
             fields.getOrDefault("passages", ""),
             fields.getOrDefault("metadata", "{}")));

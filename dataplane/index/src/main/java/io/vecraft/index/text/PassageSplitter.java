@@ -1,7 +1,7 @@
-package io.vecraft.storage.read;
+package io.vecraft.index.text;
 
-import com.google.common.hash.Hashing;
-import io.vecraft.common.Deadline;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.text.BreakIterator;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.lucene.util.StringHelper;
 
 /**
  * Splits a text into passages that cover all of it but white space. It is a pure function of the
@@ -32,6 +33,10 @@ public record PassageSplitter(ToIntFunction<String> counter, int tokens, int who
       new PassageSplitter(_ -> 0, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   private static final int CHARS_PER_TOKEN = 4;
+
+  /** For texts that no model has split. */
+  static final PassageSplitter WITHOUT_MODEL =
+      new PassageSplitter(text -> Math.ceilDiv(text.length(), CHARS_PER_TOKEN), 256, 256);
 
   /** A tokenizer may take a word of any length for one unknown token. */
   private static final int CHARS_PER_TOKEN_MAX = 32;
@@ -62,8 +67,8 @@ public record PassageSplitter(ToIntFunction<String> counter, int tokens, int who
             .thenComparingInt(cut -> -cut.end);
   }
 
-  /** The passages in their order; none of a blank text. */
-  public List<Span> split(String text, Deadline deadline) {
+  /** The passages in their order; none of a blank text. The check may throw to end the work. */
+  public List<Span> split(String text, Runnable check) {
     int start = afterSpace(text, 0);
     int last = beforeSpace(text, text.length());
     if (start < last
@@ -73,7 +78,7 @@ public record PassageSplitter(ToIntFunction<String> counter, int tokens, int who
     }
     var spans = new ArrayList<Span>();
     while (start < last) {
-      deadline.check("splitting a text into passages");
+      check.run();
       int room = room(text, start, last);
       int end = room == last ? last : cut(text, start, room);
       // The room is an estimate, and a part of a word may have more tokens than the word.
@@ -158,9 +163,10 @@ public record PassageSplitter(ToIntFunction<String> counter, int tokens, int who
   }
 
   private static int hash(String text, int from) {
-    return Hashing.murmur3_32_fixed()
-        .hashUnencodedChars(text.substring(from, Math.min(text.length(), from + HASHED_CHARS)))
-        .asInt();
+    int length = Math.min(text.length() - from, HASHED_CHARS);
+    ByteBuffer bytes = ByteBuffer.allocate(Character.BYTES * length).order(ByteOrder.LITTLE_ENDIAN);
+    bytes.asCharBuffer().put(text, from, from + length);
+    return StringHelper.murmurhash3_x86_32(bytes.array(), 0, bytes.capacity(), 0);
   }
 
   private static int afterCodePoint(String text, int at) {

@@ -1,25 +1,25 @@
 package io.vecraft.edge.call;
 
+import com.google.common.collect.Maps;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
-import io.vecraft.coordinator.write.StandbyWriter;
+import io.vecraft.coordinator.write.FillTarget;
+import io.vecraft.coordinator.write.FillWriter;
 import io.vecraft.edge.embedding.EmbeddingProvider;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.embedding.PassageDraft;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.model.EmbeddingWork;
-import io.vecraft.journal.api.Embedding;
+import io.vecraft.index.text.PassageSplitter;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.journal.catalog.ShardSplits;
-import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.StandbyProgress;
-import io.vecraft.storage.read.PassageSplitter;
 import io.vecraft.storage.read.RecordView;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The filling of one standby embedding. Nothing of it is durable, because the shards know what is
+ * The filling of one {@link FillTarget}. Nothing of it is durable, because the shards know what is
  * missing. For one thread.
  *
  * <ol>
@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
  *       records is <i>blocked</i>.
  * </ol>
  */
-final class StandbyFill {
-  private static final Logger LOG = LoggerFactory.getLogger(StandbyFill.class);
+final class VectorFill {
+  private static final Logger LOG = LoggerFactory.getLogger(VectorFill.class);
   private static final int PAGE_RECORDS = 64;
   private static final long PAGE_BYTES = 1 << 20;
 
@@ -61,9 +61,9 @@ final class StandbyFill {
 
   private record Text(String text, PassageDraft draft) {}
 
-  private final StandbyWriter writer;
+  private final FillWriter writer;
   private final EmbeddingProviders providers;
-  private final StandbyProgresses progresses;
+  private final FillProgresses progresses;
   private final Limits limits;
   private final Executor interruptibly;
 
@@ -81,15 +81,16 @@ final class StandbyFill {
   private boolean attachedInPass;
   private String leftOut = "";
   private long missing = -1;
+  private long pending;
   private boolean blocked;
   private long pauseMs = PAUSE_MS;
   private Deadline pause = Deadline.afterMillis(0);
   private Deadline nextReport = Deadline.afterMillis(0);
 
-  StandbyFill(
-      StandbyWriter writer,
+  VectorFill(
+      FillWriter writer,
       EmbeddingProviders providers,
-      StandbyProgresses progresses,
+      FillProgresses progresses,
       Limits limits,
       Executor interruptibly) {
     this.writer = writer;
@@ -100,9 +101,12 @@ final class StandbyFill {
   }
 
   /** Takes one step, and returns whether the next may follow at once. */
-  boolean step(CollectionState collection) {
+  boolean step(FillTarget target) {
     // A request that prepares the standby again removes the progress, and so asks for an attempt.
-    if (blocked && progresses.of(collection).isEmpty()) {
+    // Nor does a record that is refused delay those that are written after it.
+    long before = pending;
+    pending = writer.pending(target);
+    if (blocked && (pending > before || progresses.of(target).isEmpty())) {
       shards.clear();
       blocked = false;
       pause = Deadline.afterMillis(0);
@@ -111,21 +115,21 @@ final class StandbyFill {
       return false;
     }
     List<Integer> serving =
-        ShardSplits.serving(collection).stream().map(ShardPlacement::getShard).toList();
+        ShardSplits.serving(target.collection()).stream().map(ShardPlacement::getShard).toList();
     try {
       if (shards.isEmpty()
           || !serving.containsAll(shards)
-          || collection.getErasureStamp() != erasureStamp) {
-        beginPass(collection, serving);
+          || target.collection().getErasureStamp() != erasureStamp) {
+        beginPass(target, serving);
       } else if (page.isEmpty()) {
-        read(collection);
+        read(target);
       } else {
-        fill(collection);
+        fill(target);
       }
     } catch (VecraftException e) {
       // After a change of the collection, the next step has its new state.
       fail(
-          collection,
+          target,
           e.code() == ErrorCode.MOVED ? leftOut : e.reason(),
           e.code() == ErrorCode.INVALID_ARGUMENT);
       if (e.pauseMs() > TimeUnit.NANOSECONDS.toMillis(pause.remainingNanos())) {
@@ -135,47 +139,58 @@ final class StandbyFill {
     return true;
   }
 
-  private void beginPass(CollectionState collection, List<Integer> serving) {
+  private void beginPass(FillTarget target, List<Integer> serving) {
     // The reported error may quote a text that is erased now.
-    blocked &= erasureStamp == collection.getErasureStamp();
-    erasureStamp = collection.getErasureStamp();
+    blocked &= erasureStamp == target.collection().getErasureStamp();
+    erasureStamp = target.collection().getErasureStamp();
     made.clear();
     shards.clear();
     page.clear();
     after = Optional.empty();
     attachedInPass = false;
     leftOut = "";
-    if (missing < 0) {
-      writer.fence(collection);
+    if (missing < 0 && target.isNew()) {
+      writer.fence(target.collection());
     }
-    missing = serving.stream().mapToLong(shard -> writer.countMissing(collection, shard)).sum();
+    missing = serving.stream().mapToLong(shard -> writer.countMissing(target, shard)).sum();
     if (missing == 0) {
-      writer.markReady(collection);
-      LOG.info(
-          "the standby embedding of collection {} is ready", collection.getDefinition().getName());
+      finish(target);
       return;
     }
     shards.addAll(serving);
     if (!blocked) {
-      report(collection, "");
+      report(target, "");
     }
   }
 
-  private void read(CollectionState collection) {
+  private void finish(FillTarget target) {
+    pause = Deadline.afterMillis(PAUSE_MS);
+    if (target.isNew()) {
+      writer.markReady(target.collection());
+      LOG.info(
+          "the standby embedding of collection {} is ready",
+          target.collection().getDefinition().getName());
+    }
+  }
+
+  private void read(FillTarget target) {
     made.clear();
     singly = false;
-    List<RecordView> records = writer.missing(collection, shards.element(), after, PAGE_RECORDS);
+    boolean isFirst = Standby.isFirst(target.collection().getDefinition());
+    List<RecordView> records = writer.missing(target, shards.element(), after, PAGE_RECORDS);
     if (records.isEmpty()) {
       shards.remove();
       after = Optional.empty();
       if (shards.isEmpty() && !attachedInPass && !leftOut.isEmpty()) {
-        fail(collection, leftOut, true);
+        fail(target, leftOut, true);
+      } else if (shards.isEmpty() && !attachedInPass && isFirst) {
+        finish(target);
       }
       return;
     }
-    Embedding standby = Standby.of(collection.getDefinition()).orElseThrow();
+
     Deadline deadline = Deadline.afterMillis(CALL_MS);
-    PassageSplitter splitter = providers.splitter(standby.json(), deadline);
+    PassageSplitter splitter = providers.splitter(target.embedding().json(), deadline);
     long bytes = 0;
     for (RecordView record : records) {
       Optional<Text> text =
@@ -184,7 +199,13 @@ final class StandbyFill {
                   new Text(
                       found,
                       new PassageDraft(
-                          standby, splitter, found, NamedVector.getDefaultInstance(), deadline)));
+                          target.embedding(),
+                          splitter,
+                          found,
+                          target.isNew()
+                              ? NamedVector.getDefaultInstance()
+                              : writer.earlierValue(target, shards.element(), record.id()),
+                          deadline)));
       long size = text.map(found -> found.draft.bytes()).orElse(0L);
       bytes += size;
       if (bytes > PAGE_BYTES && !page.isEmpty()) {
@@ -192,7 +213,9 @@ final class StandbyFill {
       }
       after = Optional.of(record.id());
       if (text.isEmpty()) {
-        leaveOut(record.id(), "it has a vector, but no metadata.text");
+        if (!isFirst) {
+          leaveOut(record.id(), "it has a vector, but no metadata.text");
+        }
       } else if (size > limits.get(Limit.PASSAGE_BYTES)) {
         leaveOut(record.id(), "the vectors of its passages exceed --max-passage-bytes");
       } else {
@@ -201,7 +224,7 @@ final class StandbyFill {
     }
   }
 
-  private void fill(CollectionState collection) {
+  private void fill(FillTarget target) {
     Map<String, Text> some = singly ? Map.ofEntries(page.firstEntry()) : new LinkedHashMap<>(page);
     List<String> open =
         some.values().stream()
@@ -210,11 +233,14 @@ final class StandbyFill {
             .distinct()
             .limit(TEXTS_PER_CALL)
             .toList();
+    Map<String, Text> done =
+        new LinkedHashMap<>(
+            Maps.filterValues(some, text -> made.keySet().containsAll(text.draft.missing())));
     try {
-      if (open.isEmpty()) {
-        attach(collection, some);
+      if (!done.isEmpty()) {
+        attach(target, done);
       } else {
-        interruptibly.execute(() -> embed(collection, open));
+        interruptibly.execute(() -> embed(target, open));
       }
     } catch (VecraftException e) {
       if (!e.field().equals(Optional.of(TextFields.DEFAULT))) {
@@ -227,12 +253,12 @@ final class StandbyFill {
     }
   }
 
-  private void embed(CollectionState collection, List<String> parts) {
+  private void embed(FillTarget target, List<String> parts) {
     var work = new EmbeddingWork(parts.size());
     try {
       float[][] vectors =
           providers
-              .provider(collection.getDefinition().getStandby().getJson())
+              .provider(target.embedding().json())
               .orElseThrow()
               .embed(parts, EmbeddingProvider.Purpose.DOCUMENT, work, Deadline.afterMillis(CALL_MS))
               .vectors();
@@ -246,14 +272,14 @@ final class StandbyFill {
     }
   }
 
-  private void attach(CollectionState collection, Map<String, Text> some) {
-    var values = new LinkedHashMap<String, StandbyWriter.Filled>();
+  private void attach(FillTarget target, Map<String, Text> some) {
+    var values = new LinkedHashMap<String, FillWriter.Filled>();
     some.forEach((id, text) -> {
       NamedVector value = text.draft.value(made);
-      VectorChecks.checkEmbedded(value, collection.getDefinition(), TextFields.DEFAULT);
-      values.put(id, new StandbyWriter.Filled(text.text, value));
+      VectorChecks.checkEmbedded(value, target.collection().getDefinition(), TextFields.DEFAULT);
+      values.put(id, new FillWriter.Filled(text.text, value));
     });
-    writer.attach(collection, shards.element(), values);
+    writer.attach(target, shards.element(), values);
     page.keySet().removeAll(values.keySet());
     missing = Math.max(0, missing - values.size());
     boolean hadFailed = pauseMs > PAUSE_MS;
@@ -261,7 +287,7 @@ final class StandbyFill {
     blocked = false;
     pauseMs = PAUSE_MS;
     if (hadFailed || nextReport.passed()) {
-      report(collection, leftOut);
+      report(target, leftOut);
     }
   }
 
@@ -273,22 +299,22 @@ final class StandbyFill {
     }
   }
 
-  private void fail(CollectionState collection, String error, boolean needsUser) {
+  private void fail(FillTarget target, String error, boolean needsUser) {
     if (pauseMs == PAUSE_MS) {
       // The error may name a record, which does not belong into a log.
       LOG.info(
-          "the standby embedding of collection {} is filled later; its description has the cause",
-          collection.getDefinition().getName());
+          "the texts of collection {} are embedded later; its description has the cause",
+          target.collection().getDefinition().getName());
     }
     blocked = needsUser;
     pause = Deadline.afterMillis(pauseMs);
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
-    report(collection, error);
+    report(target, error);
   }
 
-  private void report(CollectionState collection, String error) {
+  private void report(FillTarget target, String error) {
     nextReport = Deadline.afterMillis(REPORT_MS);
     var progress = StandbyProgress.newBuilder().setError(error).setBlocked(blocked);
-    progresses.put(collection, (missing < 0 ? progress : progress.setMissing(missing)).build());
+    progresses.put(target, (missing < 0 ? progress : progress.setMissing(missing)).build());
   }
 }

@@ -14,6 +14,7 @@ import io.vecraft.proto.journal.Embed;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.StandbyEmbedding;
+import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
@@ -26,10 +27,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * What the filling of a standby embedding reads and writes. Records have their stored ids, so all
- * tenants are covered. Calls block. Safe for concurrent use.
+ * What the filling of an embedding reads and writes. Records have their stored ids, so all tenants
+ * are covered. Calls block. Safe for concurrent use.
  */
-public final class StandbyWriter {
+public final class FillWriter {
   private static final String PRINCIPAL = "standby";
   private static final long STEP_MILLIS = 10_000;
 
@@ -38,7 +39,7 @@ public final class StandbyWriter {
   private final CollectionWriter collections;
   private final RequestIds requestIds = RequestIds.secure();
 
-  StandbyWriter(ClusterAccess cluster, LevelGate levels, CollectionWriter collections) {
+  FillWriter(ClusterAccess cluster, LevelGate levels, CollectionWriter collections) {
     this.cluster = cluster;
     this.appender = new Appender(cluster.journal(), levels);
     this.collections = collections;
@@ -52,46 +53,69 @@ public final class StandbyWriter {
     collections.open(context(), collection);
   }
 
-  /** How many records of a shard have the serving vector and lack the other. */
-  public long countMissing(CollectionState collection, int shard) {
+  /** How many records of a shard lack their value. */
+  public long countMissing(FillTarget target, int shard) {
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
     return read(
-        collection,
+        target.collection(),
         shard,
         deadline,
-        (reader, asOf) -> reader.count(lacking(collection), asOf, deadline));
+        (reader, asOf) -> reader.count(lacking(target), asOf, deadline));
   }
 
   /** The next of them by id, with their metadata. */
-  public List<RecordView> missing(
-      CollectionState collection, int shard, Optional<String> after, int limit) {
+  public List<RecordView> missing(FillTarget target, int shard, Optional<String> after, int limit) {
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
     return read(
-        collection,
+        target.collection(),
         shard,
         deadline,
         (reader, asOf) ->
-            reader.scroll(lacking(collection), after, limit, asOf, Include.METADATA, deadline));
+            reader.scroll(lacking(target), after, limit, asOf, Include.METADATA, deadline));
   }
 
-  private static Optional<Filter> lacking(CollectionState collection) {
-    List<Embedding> both = Embedding.all(collection.getDefinition());
-    return Optional.of(
-        new Filter.And(
-            List.of(
-                new Filter.HasVector(both.getFirst().name()),
-                new Filter.Not(new Filter.HasVector(both.getLast().name())))));
+  private Optional<Filter> lacking(FillTarget target) {
+    return Optional.of(target.lacking(cluster.catalogs().current().featureLevel()));
+  }
+
+  static Filter hasText() {
+    return FilterParser.fromSql(TextFields.DEFAULT + " IS NOT NULL");
+  }
+
+  /** The records that wait for an embedding, as far as this process knows. It never blocks. */
+  public long pending(FillTarget target) {
+    return cluster.replicas().pending(target.collection(), target.embedding());
+  }
+
+  /** The value of an earlier version of a record, whose unchanged passages need no model. */
+  public NamedVector earlierValue(FillTarget target, int shard, String id) {
+    Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
+    ShardTasks.Builder tasks = ShardTasks.newBuilder();
+    tasks
+        .addTasksBuilder()
+        .getFetchBuilder()
+        .addIds(id)
+        .setOnlyVector(target.embedding().name())
+        .setEarlierPassages(true);
+    return read(
+            target.collection(),
+            shard,
+            deadline,
+            (reader, asOf) -> reader.run(tasks.build(), asOf, deadline))
+        .getResults(0)
+        .getRecords()
+        .getRecordsList()
+        .stream()
+        .flatMap(record -> record.getVectorsList().stream())
+        .findFirst()
+        .orElse(NamedVector.getDefaultInstance());
   }
 
   /** Some records with a text and a vector of an embedding, as the shards have them. */
   public List<RecordView> sample(
       CollectionState collection, Embedding embedding, int limit, Deadline deadline) {
     Optional<Filter> having =
-        Optional.of(
-            new Filter.And(
-                List.of(
-                    new Filter.HasVector(embedding.name()),
-                    FilterParser.fromSql(TextFields.DEFAULT + " IS NOT NULL"))));
+        Optional.of(new Filter.And(List.of(new Filter.HasVector(embedding.name()), hasText())));
     return ShardSplits.serving(collection).stream()
         .flatMap(shard ->
             read(
@@ -109,10 +133,11 @@ public final class StandbyWriter {
    * Gives records of a shard their values, by id, if they still have these texts. Their versions
    * are read only now, or a record whose other fields change often would never get its value.
    */
-  public void attach(CollectionState collection, int shard, Map<String, Filled> values) {
+  public void attach(FillTarget target, int shard, Map<String, Filled> values) {
+    CollectionState collection = target.collection();
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
     Optional<Filter> still =
-        lacking(collection)
+        lacking(target)
             .map(lack ->
                 new Filter.And(List.of(new Filter.Ids(List.copyOf(values.keySet())), lack)));
     Append.Builder append =

@@ -2,13 +2,14 @@ package io.vecraft.edge.call;
 
 import com.google.common.collect.Sets;
 import io.vecraft.common.BackgroundLoop;
-import io.vecraft.coordinator.write.StandbyWriter;
+import io.vecraft.coordinator.write.FillTarget;
+import io.vecraft.coordinator.write.FillWriter;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limits;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.store.LeaderElection;
 import io.vecraft.journal.catalog.store.MetaStore;
-import io.vecraft.proto.journal.CollectionState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,21 +18,23 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Embeds the stored texts of the collections whose standby is not ready. They take turns, with one
- * call of a provider at a time. One gateway is elected for it; two would only waste work.
+ * Embeds the stored texts that wait for their vectors, or for a new standby. Collections take
+ * turns, with one call of a provider at a time. One gateway is elected for it; two would only waste
+ * work.
  */
-public final class StandbyFiller implements AutoCloseable {
+public final class VectorFiller implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration LEASE = Duration.ofSeconds(5);
 
   private final Supplier<Catalog> catalog;
-  private final Supplier<StandbyFill> newFill;
-  private final StandbyProgresses progresses;
+  private final Supplier<VectorFill> newFill;
+  private final FillWriter writer;
+  private final FillProgresses progresses;
   private final EmbeddingProviders providers;
   private final BackgroundLoop loop = new BackgroundLoop("standby", INTERVAL, this::round);
 
   // Of the loop, then of close.
-  private final Map<String, StandbyFill> fills = new HashMap<>();
+  private final Map<String, VectorFill> fills = new HashMap<>();
   private Optional<LeaderElection> election = Optional.empty();
 
   // Guarded by this.
@@ -39,30 +42,31 @@ public final class StandbyFiller implements AutoCloseable {
   private boolean closed;
 
   /** A filler that has not been started. It closes the providers. */
-  public StandbyFiller(
+  public VectorFiller(
       Supplier<Catalog> catalog,
-      StandbyWriter writer,
+      FillWriter writer,
       EmbeddingProviders providers,
       MetaStore store,
       Limits limits) {
     this.catalog = catalog;
+    this.writer = writer;
     this.providers = providers;
-    this.progresses = new StandbyProgresses(store);
-    this.newFill =
-        () -> new StandbyFill(writer, providers, progresses, limits, this::interruptibly);
+    this.progresses = new FillProgresses(store);
+    this.newFill = () -> new VectorFill(writer, providers, progresses, limits, this::interruptibly);
   }
 
-  public StandbyFiller start() {
+  public VectorFiller start() {
     loop.start();
     return this;
   }
 
   private void round() {
-    Map<String, CollectionState> due =
+    Map<String, FillTarget> due =
         catalog.get().collections().stream()
-            .filter(one ->
-                one.getDefinition().hasStandby() && !one.getDefinition().getStandby().getReady())
-            .collect(Collectors.toMap(StandbyProgresses::key, one -> one));
+            .filter(one -> Embedding.isComputed(one.getDefinition()))
+            .flatMap(one -> FillTarget.of(one).stream())
+            .filter(target -> target.isNew() || writer.pending(target) > 0)
+            .collect(Collectors.toMap(FillProgresses::key, one -> one));
     Sets.difference(fills.keySet(), due.keySet()).forEach(progresses::remove);
     fills.keySet().retainAll(due.keySet());
     if (due.isEmpty()) {
@@ -74,8 +78,8 @@ public final class StandbyFiller implements AutoCloseable {
           Optional.of(LeaderElection.start(progresses.store(), "standby/filler", "filler", LEASE));
     }
     if (election.get().leads()) {
-      due.forEach((key, collection) -> {
-        if (fills.computeIfAbsent(key, _ -> newFill.get()).step(collection)) {
+      due.forEach((key, target) -> {
+        if (fills.computeIfAbsent(key, _ -> newFill.get()).step(target)) {
           loop.wake();
         }
       });
