@@ -29,6 +29,7 @@
     <module>dataplane/storage</module>
     <module>dataplane/coordinator</module>
     <module>gateway/clients/java</module>
+    <module>gateway/inference</module>
     <module>gateway/edge</module>
     <module>gateway/qdrant</module>
     <module>gateway/mcp</module>
@@ -116,6 +117,7 @@
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-inference</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-qdrant</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-mcp</artifactId><version>${project.version}</version></dependency>

@@ -5,6 +5,7 @@ import static io.vecraft.index.filter.FilterLimits.TERMS_MAX;
 import com.google.common.base.Ascii;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.index.filter.Declarations;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.base.Ascii;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.CountTask;
 import io.vecraft.proto.storage.Matches;

@@ -1,9 +1,9 @@
 package io.vecraft.edge;
 
 import com.linecorp.armeria.server.ServerBuilder;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.grpc.GrpcApi;
 import io.vecraft.edge.rest.RestService;
+import io.vecraft.edge.service.Services;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;

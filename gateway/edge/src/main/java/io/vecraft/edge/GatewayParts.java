@@ -1,14 +1,14 @@
 package io.vecraft.edge;
 
 import io.vecraft.common.rpc.Tracing;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.erasure.Eraser;
+import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.coordinator.read.QueryProcessor;
-import io.vecraft.coordinator.write.CollectionAdmin;
-import io.vecraft.coordinator.write.Eraser;
-import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.coordinator.write.WritePath;
-import io.vecraft.edge.call.Health;
-import io.vecraft.edge.embedding.EmbeddingProviders;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.inference.embedding.EmbeddingProviders;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.store.MetaStore;

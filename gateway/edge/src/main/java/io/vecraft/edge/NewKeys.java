@@ -7,7 +7,7 @@ import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.vecraft.common.Threads;
-import io.vecraft.coordinator.write.Lineage;
+import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.KeyRefresh;
 import io.vecraft.edge.call.CallFactory;

@@ -1,18 +1,18 @@
 package io.vecraft.edge;
 
 import io.vecraft.common.rpc.Tracing;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.RequestSpans;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.limits.RateLimiter;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.edge.service.Services;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ClusterState;

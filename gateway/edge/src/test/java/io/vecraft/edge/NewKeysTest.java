@@ -6,16 +6,15 @@ import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import com.linecorp.armeria.common.HttpStatus;
 import io.vecraft.common.rpc.Tracing;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.coordinator.read.QueryProcessor;
-import io.vecraft.coordinator.write.CollectionAdmin;
-import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.Secret;
-import io.vecraft.edge.embedding.EmbeddingPolicy;
-import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.inference.embedding.EmbeddingProviders;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -144,7 +143,7 @@ class NewKeysTest {
             proxy(CollectionAdmin.class, Map.of("aliases", TreeMap::new)),
             unused(Lineage.class),
             unused(ArchiveApi.class),
-            new EmbeddingProviders(EmbeddingPolicy.of(List.of(), Optional.empty(), limits)),
+            new EmbeddingProviders(limits.embeddingPolicy(List.of(), Optional.empty())),
             catalogs,
             unused(StampClock.class),
             "cluster",

@@ -21,11 +21,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.vecraft.common.Threads;
 import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
-import io.vecraft.coordinator.write.CollectionAdmin;
-import io.vecraft.coordinator.write.Lineage;
-import io.vecraft.coordinator.write.WriteContext;
+import io.vecraft.coordinator.request.WriteContext;
 import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.auth.CallScope;
 import io.vecraft.storage.checkpoint.ShardDirectory;
@@ -72,13 +72,24 @@ class ArchitectureTest {
     INDEX("index"),
     STORAGE("storage proto.storage", COMMON, CLOCK, CATALOG, CLIENT, INDEX),
     COORDINATOR("coordinator proto.query", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE),
-    EDGE("edge proto.api proto.edge", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR),
+    INFERENCE("inference", COMMON, INDEX),
+    EDGE(
+        "edge proto.api proto.edge",
+        INFERENCE,
+        COMMON,
+        CLOCK,
+        CATALOG,
+        CLIENT,
+        INDEX,
+        STORAGE,
+        COORDINATOR),
     QDRANT("qdrant", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
     MCP("mcp", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
     CONSOLE("console", COMMON, EDGE),
     CONTROL("control", COMMON, CLOCK, CATALOG, CLIENT, STORAGE),
     JAVA_CLIENT("client"),
-    BENCH("bench", COMMON, CLOCK, CATALOG, LOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
+    BENCH(
+        "bench", INFERENCE, COMMON, CLOCK, CATALOG, LOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
     ASSEMBLY("program.assembly", engineAnd(QDRANT, MCP, CONSOLE)),
     RECOVERY("program.recovery", engineAnd(ASSEMBLY)),
     STANDALONE("program.standalone", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
@@ -101,7 +112,18 @@ class ArchitectureTest {
     private static Folder[] engineAnd(Folder... others) {
       Stream<Folder> engine =
           Stream.of(
-              COMMON, CLOCK, CATALOG, LOG, ARCHIVE, S3, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE);
+              COMMON,
+              CLOCK,
+              CATALOG,
+              LOG,
+              ARCHIVE,
+              S3,
+              CLIENT,
+              INDEX,
+              INFERENCE,
+              STORAGE,
+              COORDINATOR,
+              EDGE);
       return Stream.concat(engine, Arrays.stream(others)).toArray(Folder[]::new);
     }
 
@@ -193,6 +215,7 @@ class ArchitectureTest {
             "io.vecraft.edge.rest..",
             "io.vecraft.edge.grpc..",
             "io.vecraft.edge.body..",
+            "io.vecraft.edge.operation..",
             "io.vecraft.qdrant..",
             "io.vecraft.mcp..")
         .should()
@@ -237,6 +260,52 @@ class ArchitectureTest {
   @Test
   void thePackagesOfAShardUseOnlyThoseBeforeThem() {
     useOnlyThoseBefore(SHARD, "format", "state", "read", "task", "rewrite");
+  }
+
+  @Test
+  void thePackagesOfTheCoordinatorUseOnlyThoseBeforeThem() {
+    useOnlyThoseBefore(
+        "io.vecraft.coordinator.",
+        "query",
+        "read",
+        "read.rpc",
+        "request",
+        "append",
+        "admin",
+        "expiry",
+        "write",
+        "erasure",
+        "lineage");
+  }
+
+  @Test
+  void theServicesOfTheEdgeUseOnlyThoseBeforeThem() {
+    List<String> order =
+        Stream.of(
+                "auth",
+                "call",
+                "text",
+                "write",
+                "read",
+                "search",
+                "identity",
+                "admin",
+                "lineage",
+                "service",
+                "operation",
+                "rest",
+                "grpc")
+            .map("io.vecraft.edge."::concat)
+            .toList();
+    for (int i = 1; i < order.size(); i++) {
+      noClasses()
+          .that()
+          .resideInAPackage(order.get(i - 1))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(order.subList(i, order.size()).toArray(String[]::new))
+          .check(classes);
+    }
   }
 
   private static void useOnlyThoseBefore(String parent, String... names) {

@@ -3,14 +3,14 @@ package io.vecraft.qdrant;
 import io.qdrant.client.grpc.Points.ReadConsistency;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ConsistencyLevel;
+import io.vecraft.edge.admin.CollectionParams;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.ReadParams;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.service.Services;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.Optional;
 

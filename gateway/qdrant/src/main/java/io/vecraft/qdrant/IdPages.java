@@ -1,8 +1,8 @@
 package io.vecraft.qdrant;
 
-import io.vecraft.edge.call.Pages;
-import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.call.ReadParams;
+import io.vecraft.edge.read.Pages;
+import io.vecraft.edge.search.QueryParams;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryPage;

@@ -2,9 +2,9 @@ package io.vecraft.qdrant;
 
 import io.qdrant.client.grpc.Points.QueryPoints;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Pages;
-import io.vecraft.edge.call.SearchParams;
-import io.vecraft.edge.call.Searches;
+import io.vecraft.edge.read.Pages;
+import io.vecraft.edge.search.SearchParams;
+import io.vecraft.edge.search.Searches;
 import io.vecraft.proto.query.QueryHit;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.vecraft.qdrant;
 
-import io.vecraft.edge.call.Services;
+import io.vecraft.edge.service.Services;
 
 /**
  * Qdrant's API, which REST and gRPC share. Each method checks the caller's grants, and translates

@@ -2,7 +2,7 @@ package io.vecraft.qdrant;
 
 import com.linecorp.armeria.common.RequestHeaders;
 import io.vecraft.common.Deadline;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.limits.Limit;

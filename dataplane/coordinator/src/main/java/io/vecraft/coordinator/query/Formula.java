@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.query;
 
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.GeoPoint;
 import io.vecraft.index.filter.Quantities;

@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.query;
 
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.index.text.QueryWords;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.TextFields;

@@ -1,7 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import com.google.common.base.Ascii;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Values;
 import io.vecraft.proto.storage.Matches;

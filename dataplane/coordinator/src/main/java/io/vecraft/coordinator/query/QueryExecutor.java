@@ -2,8 +2,8 @@ package io.vecraft.coordinator.query;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.NamedField;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;

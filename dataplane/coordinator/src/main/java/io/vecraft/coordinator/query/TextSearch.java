@@ -4,7 +4,7 @@ import static io.vecraft.coordinator.query.QueryLimits.TERMS_MAX;
 import static io.vecraft.coordinator.query.QueryLimits.WORDS_LENGTH_MAX;
 
 import com.google.common.net.PercentEscaper;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.index.text.QueryWords;
 import io.vecraft.index.text.RankingTerms;

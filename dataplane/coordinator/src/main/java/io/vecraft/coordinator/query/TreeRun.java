@@ -1,8 +1,8 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.NamedField;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionState;

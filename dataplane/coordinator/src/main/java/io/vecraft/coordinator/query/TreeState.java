@@ -1,7 +1,7 @@
 package io.vecraft.coordinator.query;
 
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.NamedField;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.storage.RankedIds;

@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.read;
 
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.StandbyProgress;
 import java.util.List;

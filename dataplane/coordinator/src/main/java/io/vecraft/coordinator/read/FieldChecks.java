@@ -1,9 +1,9 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.MissingFields;
 import io.vecraft.coordinator.NamedField;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.index.filter.Filter;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.vecraft.coordinator.read;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.ServedRecords;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.clock.Stamp;

@@ -1,7 +1,7 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.ShardHash;

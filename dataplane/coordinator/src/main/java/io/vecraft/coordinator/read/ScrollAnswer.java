@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.read;
 
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.storage.read.RecordView;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,8 @@ import com.google.common.collect.Sets;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.append.ShardIds;
+import io.vecraft.coordinator.request.Ack;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.RecordHashes;
 import io.vecraft.journal.catalog.Catalog;

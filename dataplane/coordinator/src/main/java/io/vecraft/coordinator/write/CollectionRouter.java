@@ -3,7 +3,14 @@ package io.vecraft.coordinator.write;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.admin.DefinitionRules;
+import io.vecraft.coordinator.append.Appender;
+import io.vecraft.coordinator.append.MovedRetry;
+import io.vecraft.coordinator.append.ShardAnnouncer;
 import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.request.WriteContext;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.Collection;
@@ -11,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the collections that writes name, and follows them when they change. */
-final class CollectionRouter {
+public final class CollectionRouter {
   /** The part of a request that makes the collection; chunks of deletes count from 1. */
-  static final int MAKING = 0;
+  public static final int MAKING = 0;
 
   private final ClusterAccess cluster;
   private final CollectionAdmin admin;

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.write;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.coordinator.request.WriteContext;
 
 /**
  * The numbered parts of a request that is journaled in several steps. A retry takes the same steps,

@@ -6,6 +6,8 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.append.ShardIds;
+import io.vecraft.coordinator.request.WriteContext;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.TenantQuotas;

@@ -2,7 +2,10 @@ package io.vecraft.coordinator.write;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.write.ItemResult.Outcome;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.ItemResult.Outcome;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import java.util.ArrayList;
 import java.util.List;

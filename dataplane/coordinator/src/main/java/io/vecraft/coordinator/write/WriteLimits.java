@@ -1,5 +1,9 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.coordinator.append.BacklogLimit;
+import io.vecraft.coordinator.append.CapacityLimit;
+import io.vecraft.coordinator.append.VersionLimit;
+import io.vecraft.coordinator.request.WriteContext;
 import io.vecraft.proto.journal.Operation;
 import java.util.List;
 import java.util.function.IntFunction;

@@ -1,6 +1,15 @@
 package io.vecraft.coordinator.write;
 
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Batch;
+import io.vecraft.coordinator.request.BatchAnswer;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.coordinator.request.FilterPatch;
+import io.vecraft.coordinator.request.TransactionOperation;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteContext;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.index.filter.Filter;
 import java.util.List;
 

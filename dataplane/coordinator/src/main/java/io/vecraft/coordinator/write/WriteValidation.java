@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
+import io.vecraft.coordinator.request.RecordText;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.index.metadata.MetadataException;

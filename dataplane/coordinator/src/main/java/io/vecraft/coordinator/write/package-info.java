@@ -1,4 +1,4 @@
-/** Writes: validation, routing to partitions, transactions, collections, lineage. */
+/** Writes: validation, routing to partitions, batches and transactions. */
 @NullMarked
 package io.vecraft.coordinator.write;
 

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.TransactionOperation;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.index.filter.FilterParser;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,7 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.admin.FillTarget;
+import io.vecraft.coordinator.admin.FillWriter;
 import io.vecraft.coordinator.read.CountRequestSpec;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.TransactionOperation;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;

@@ -10,6 +10,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.append.MovedRetry;
+import io.vecraft.coordinator.append.NodeLevels;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.coordinator.request.FilterPatch;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.Operations;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;

@@ -8,8 +8,15 @@ import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.expiry.ExpirySweeper;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.TransactionOperation;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Expiry;

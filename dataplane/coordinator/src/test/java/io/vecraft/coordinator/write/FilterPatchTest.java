@@ -8,7 +8,14 @@ import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.append.RequestIdGuard;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.coordinator.request.FilterPatch;
+import io.vecraft.coordinator.request.WriteContext;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.journal.NamedVector;

@@ -2,6 +2,8 @@ package io.vecraft.coordinator.write;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.SparseVector;
@@ -27,7 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Generated records in memory, and what queries must find among them. */
-final class QueryModel {
+public final class QueryModel {
   static final int DIMENSION = 4;
 
   /**
@@ -184,7 +186,7 @@ final class QueryModel {
         .build();
   }
 
-  static NamedVector multi(List<float[]> rows) {
+  public static NamedVector multi(List<float[]> rows) {
     return NamedVector.newBuilder().addAllMulti(rows.stream().map(WireBytes::of).toList()).build();
   }
 }

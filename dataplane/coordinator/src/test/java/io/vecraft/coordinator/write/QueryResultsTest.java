@@ -23,10 +23,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.coordinator.write.QueryModel.Doc;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.FacetRequest;

@@ -6,6 +6,7 @@ import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.append.NodeLevels;
 import io.vecraft.journal.api.FeatureLevels;
 import java.nio.file.Path;
 import java.util.List;

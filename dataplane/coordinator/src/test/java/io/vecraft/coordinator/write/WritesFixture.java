@@ -8,9 +8,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.append.Appender;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteContext;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.journal.api.ForwardingJournal;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.edge.embedding.HashingEmbedder;
 import io.vecraft.index.text.PassageSplitter;
+import io.vecraft.inference.embedding.HashingEmbedder;
 import java.util.List;
 import java.util.Optional;
 

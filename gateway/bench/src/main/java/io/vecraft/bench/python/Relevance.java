@@ -7,7 +7,7 @@ import io.vecraft.bench.Harness;
 import io.vecraft.bench.Python;
 import io.vecraft.bench.Table;
 import io.vecraft.bench.driver.MeasuredServer;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.ModelSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

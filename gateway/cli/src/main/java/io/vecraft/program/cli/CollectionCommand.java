@@ -5,7 +5,7 @@ import static io.vecraft.program.rest.RestClient.path;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 

@@ -1,7 +1,7 @@
 package io.vecraft.program.cli;
 
-import io.vecraft.edge.model.AllowedModels;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.AllowedModels;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.ModelDownloads;

@@ -4,7 +4,7 @@ import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.write.AuditPartition;
+import io.vecraft.coordinator.append.AuditPartition;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.FeatureLevels;

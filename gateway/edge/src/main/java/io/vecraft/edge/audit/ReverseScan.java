@@ -1,7 +1,7 @@
 package io.vecraft.edge.audit;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.coordinator.write.AuditPartition;
+import io.vecraft.coordinator.append.AuditPartition;
 import io.vecraft.proto.journal.Record;
 import java.util.ArrayList;
 import java.util.List;

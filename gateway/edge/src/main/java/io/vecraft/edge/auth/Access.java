@@ -2,8 +2,8 @@ package io.vecraft.edge.auth;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.Allowance;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.journal.api.Tenants;
 import java.util.ArrayList;
 import java.util.EnumMap;

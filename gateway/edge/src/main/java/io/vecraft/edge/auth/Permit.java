@@ -2,9 +2,9 @@ package io.vecraft.edge.auth;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.auth.Decision.Extent;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;

@@ -1,6 +1,6 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.call.Callers;
+import io.vecraft.edge.identity.Callers;
 import java.util.Optional;
 
 /** The question whether an operation is allowed. */

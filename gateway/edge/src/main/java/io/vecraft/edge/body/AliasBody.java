@@ -1,7 +1,7 @@
 package io.vecraft.edge.body;
 
 import com.google.protobuf.Message;
-import io.vecraft.edge.call.AliasService;
+import io.vecraft.edge.admin.AliasService;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ public final class AliasBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Type<String> NAME = Types.STRING.describedAs(Types.COLLECTION.schema());
 
     static final Table<Parts> ACTION =
@@ -30,7 +30,7 @@ public final class AliasBody {
                 "collection", NAME, (p, v) -> p.collection = Optional.of(v), "What it stands for")
             .field("remove", NAME, (p, v) -> p.remove = Optional.of(v), "The alias to remove");
 
-    static final Table<Parts> TABLE =
+    public static final Table<Parts> TABLE =
         new Table<Parts>("ChangeAliasesRequest")
             .example("{\"actions\": [{\"set\": \"live\", \"collection\": \"docs\"}]}")
             .field(

@@ -1,11 +1,11 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.coordinator.write.Ack;
+import io.vecraft.coordinator.request.Ack;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Writes;
-import io.vecraft.edge.call.Writes.Change;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.write.Writes;
+import io.vecraft.edge.write.Writes.Change;
 import io.vecraft.index.filter.Filter;
 import java.util.ArrayList;
 import java.util.List;

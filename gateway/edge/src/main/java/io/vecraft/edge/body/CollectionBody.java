@@ -7,8 +7,8 @@ import static io.vecraft.edge.body.Types.SCHEMA;
 import static io.vecraft.edge.body.Types.choice;
 import static io.vecraft.edge.body.Types.upTo;
 
+import io.vecraft.edge.admin.CollectionParams;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.journal.api.AutoLayout;

@@ -1,8 +1,8 @@
 package io.vecraft.edge.body;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.vecraft.edge.admin.CollectionParams;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.api.TextFields;

@@ -6,9 +6,9 @@ import static io.vecraft.edge.body.Types.ID;
 import static io.vecraft.edge.body.Types.IDS;
 import static io.vecraft.edge.body.Types.VERSION;
 
-import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.Condition;
-import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.index.filter.Filter;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.coordinator.write.ErasureRequest;
+import io.vecraft.coordinator.erasure.ErasureRequest;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.EraseRequest;
@@ -15,7 +15,7 @@ public final class ErasureBody {
 
   private static final int REASON_CHARS_MAX = 500;
 
-  static final Table<ErasureBody> TABLE =
+  public static final Table<ErasureBody> TABLE =
       new Table<ErasureBody>("EraseRequest")
           .about("One of ids, filters and scope")
           .oneOf("ids", "filters", "scope")

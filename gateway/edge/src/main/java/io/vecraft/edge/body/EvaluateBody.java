@@ -1,16 +1,16 @@
 package io.vecraft.edge.body;
 
-import static io.vecraft.edge.call.EvaluationParams.QUERIES_MAX;
-import static io.vecraft.edge.call.EvaluationParams.VARIANTS_MAX;
+import static io.vecraft.edge.search.EvaluationParams.QUERIES_MAX;
+import static io.vecraft.edge.search.EvaluationParams.VARIANTS_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.EvaluationParams;
 import io.vecraft.edge.call.ReadParams;
-import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.search.EvaluationParams;
+import io.vecraft.edge.search.SearchParams;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -9,10 +9,11 @@ import io.vecraft.edge.access.Wanted.RoleSpec;
 import io.vecraft.edge.auth.Passwords;
 import io.vecraft.edge.auth.Permission;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.IdentityService;
-import io.vecraft.edge.call.TokenService;
+import io.vecraft.edge.identity.IdentityService;
+import io.vecraft.edge.identity.TokenService;
 import io.vecraft.edge.json.JsonIn;
-import io.vecraft.proto.api.AccessDocument;
+import io.vecraft.edge.limits.LoginLimit;
+import io.vecraft.proto.api.ApplyAccessRequest;
 import io.vecraft.proto.api.CreateTokenRequest;
 import io.vecraft.proto.api.CustomRole;
 import io.vecraft.proto.api.LoginRequest;
@@ -84,7 +85,7 @@ public final class IdentityBody {
     private static final Type<Long> TTL =
         Types.wholeLong(TokenService.TTL_MIN_S, TokenService.TTL_MAX_S);
 
-    static final Table<Parts> ROLE =
+    public static final Table<Parts> ROLE =
         new Table<Parts>("RoleRequest")
             .example("{\"permissions\": [\"records.read\", \"collection.read\"]}")
             .field("permissions", PERMISSIONS, (p, v) -> p.permissions = v, "What the role allows")
@@ -95,7 +96,7 @@ public final class IdentityBody {
                 (p, v) -> p.readFilter = v,
                 "The only records that it may read; values may be $user, $groups and $tenant");
 
-    static final Table<Parts> IDENTITY =
+    public static final Table<Parts> IDENTITY =
         new Table<Parts>("IdentityRequest")
             .about("A field that is left out keeps its value")
             .example("{\"kind\": \"group\", \"grants\": [\"read:docs\"]}")
@@ -123,7 +124,7 @@ public final class IdentityBody {
                 (p, v) -> p.owners = Optional.of(v),
                 "Of a group: the users and subjects that may change its members");
 
-    static final Table<Parts> PASSWORD_CHANGE =
+    public static final Table<Parts> PASSWORD_CHANGE =
         new Table<Parts>("PasswordRequest")
             .example("{\"password\": \"a long sentence of your own\"}")
             .field("password", NEW_PASSWORD, (p, v) -> p.password = Optional.of(v), "The new one")
@@ -134,7 +135,7 @@ public final class IdentityBody {
                 (p, v) -> p.currentPassword = Optional.of(v),
                 "Needed in a session of that user");
 
-    static final Table<Parts> LOGIN =
+    public static final Table<Parts> LOGIN =
         new Table<Parts>("LoginRequest")
             .example("{\"name\": \"ana\", \"password\": \"a long sentence of your own\"}")
             .field("name", Types.STRING, (p, v) -> p.name = v, "Of the user")
@@ -147,7 +148,7 @@ public final class IdentityBody {
                 (p, v) -> p.ttlS = Optional.of(v),
                 "Seconds until the session ends");
 
-    static final Table<Parts> CODE =
+    public static final Table<Parts> CODE =
         new Table<Parts>("CodeRequest")
             .example("{\"code\": \"vc_0123456789abcdef_...\"}")
             .field(
@@ -157,7 +158,7 @@ public final class IdentityBody {
                 "From `POST /v1/codes`; it is valid once")
             .needs("code");
 
-    static final Table<Parts> TOKEN =
+    public static final Table<Parts> TOKEN =
         new Table<Parts>("TokenRequest")
             .example("{\"grants\": [\"search:docs\"], \"ttl_s\": 600}")
             .field(
@@ -189,7 +190,7 @@ public final class IdentityBody {
     private static final Table<Parts> NAMED_GROUP =
         named("DocumentGroup").take(IDENTITY, p -> p, "grants", "members", "owners");
 
-    static final Table<Parts> DOCUMENT =
+    public static final Table<Parts> DOCUMENT =
         new Table<Parts>("AccessDocument")
             .about("All custom roles and identities of one owner; what it does not list is deleted")
             .example("{\"groups\": [{\"name\": \"readers\", \"grants\": [\"read:docs\"]}]}")
@@ -375,6 +376,7 @@ public final class IdentityBody {
   }
 
   public static Parts login(LoginRequest request, Checks checks) {
+    LoginLimit.check(request.getSerializedSize());
     return MessageFields.read(Parts.LOGIN, request, checks, "", new Parts());
   }
 
@@ -382,8 +384,12 @@ public final class IdentityBody {
     return MessageFields.read(Parts.TOKEN, request, checks, "", new Parts());
   }
 
-  public static Document document(AccessDocument request, Checks checks) {
-    return MessageFields.read(Parts.DOCUMENT, request, checks, "", new Parts()).document();
+  public static Document document(ApplyAccessRequest request, Checks checks) {
+    if (!request.hasDocument()) {
+      throw Checks.invalid("a document is needed; an empty one deletes all", "document");
+    }
+    return MessageFields.read(Parts.DOCUMENT, request.getDocument(), checks, "", new Parts())
+        .document();
   }
 
   private static Parts withName(String name) {

@@ -11,8 +11,8 @@ public final class JournalBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
-    static final Table<Parts> TABLE =
+  public static final class Parts {
+    public static final Table<Parts> TABLE =
         new Table<Parts>("JournalRequest")
             .field(
                 "data_partitions",

@@ -5,8 +5,8 @@ import io.vecraft.edge.access.Draft;
 import io.vecraft.edge.access.Wanted.KeySpec;
 import io.vecraft.edge.auth.Secret;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.edge.identity.KeyService;
 import io.vecraft.journal.clock.Stamp;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class KeyBody {
   public record Creation(KeySpec key, Secret secret) {}
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Type<String> NAME =
         Types.STRING.describedAs(Schemas.text(Draft.NAME_CHARS_MAX));
     private static final Type<Long> EXPIRES =
@@ -63,7 +63,7 @@ public final class KeyBody {
                 (p, v) -> p.owner = Optional.of(v),
                 "A user or subject whose rights bound those of the key; null for none");
 
-    static final Table<Parts> TABLE =
+    public static final Table<Parts> TABLE =
         FIELDS
             .extended("KeyRequest")
             .field(
@@ -75,13 +75,13 @@ public final class KeyBody {
             .needsByLaterCheck("name")
             .needsByLaterCheck("grants");
 
-    static final Table<Parts> CHANGE =
+    public static final Table<Parts> CHANGE =
         FIELDS
             .extended("ChangeKeyRequest")
             .about("A field that is left out keeps its value")
             .example("{\"expires\": \"2099-01-01T00:00:00Z\"}");
 
-    static final Table<Parts> ROTATE =
+    public static final Table<Parts> ROTATE =
         new Table<Parts>("RotateKeyRequest")
             .example("{\"overlap_s\": 3600}")
             .field(

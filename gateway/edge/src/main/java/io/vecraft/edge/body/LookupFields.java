@@ -1,7 +1,7 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.json.JsonIn;
+import io.vecraft.edge.search.QueryParams;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.Recommend;
 import java.util.List;

@@ -21,9 +21,9 @@ import static io.vecraft.edge.body.Types.whole;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.search.QueryParams;
 import io.vecraft.proto.query.Fuse;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryNode;

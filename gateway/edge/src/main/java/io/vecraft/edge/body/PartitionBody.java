@@ -1,7 +1,7 @@
 package io.vecraft.edge.body;
 
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Journals.PartitionParams;
+import io.vecraft.edge.lineage.Journals.PartitionParams;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.PartitionHomes;
 import java.util.OptionalInt;
@@ -16,8 +16,8 @@ public final class PartitionBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
-    static final Table<Parts> TABLE =
+  public static final class Parts {
+    public static final Table<Parts> TABLE =
         new Table<Parts>("PartitionRequest")
             .field(
                 "pool",

@@ -3,9 +3,9 @@ package io.vecraft.edge.body;
 import static io.vecraft.coordinator.query.QueryLimits.EXAMPLES_MAX;
 import static io.vecraft.edge.body.Types.ID;
 
-import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.search.QueryParams;
 import io.vecraft.proto.query.Recommend;
 import java.util.List;
 import java.util.Locale;

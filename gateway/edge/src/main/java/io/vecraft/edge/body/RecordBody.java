@@ -9,12 +9,12 @@ import static io.vecraft.edge.body.Types.STRING;
 import static io.vecraft.edge.body.Types.VECTOR;
 import static io.vecraft.edge.body.Types.VERSION;
 
-import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.write.RecordParams;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.journal.NamedVector;

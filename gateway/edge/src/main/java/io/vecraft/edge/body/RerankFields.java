@@ -2,8 +2,8 @@ package io.vecraft.edge.body;
 
 import com.google.protobuf.Message;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.embedding.Rerankers;
 import io.vecraft.edge.json.JsonIn;
+import io.vecraft.inference.embedding.Rerankers;
 import io.vecraft.proto.journal.Reranker;
 import io.vecraft.proto.query.Rerank;
 import java.util.Optional;

@@ -11,9 +11,9 @@ import static io.vecraft.edge.body.Types.upTo;
 
 import io.vecraft.coordinator.query.QueryLimits;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.search.SearchParams;
 import java.util.List;
 
 /** The body of a search. The hot path: the vector goes from the body into the query directly. */

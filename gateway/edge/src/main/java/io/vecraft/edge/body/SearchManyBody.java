@@ -1,8 +1,8 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.call.SearchManyParams;
-import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.search.SearchManyParams;
+import io.vecraft.edge.search.SearchParams;
 import java.util.ArrayList;
 import java.util.List;
 

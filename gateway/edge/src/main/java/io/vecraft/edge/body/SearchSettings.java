@@ -1,15 +1,15 @@
 package io.vecraft.edge.body;
 
-import static io.vecraft.coordinator.write.CollectionAdmin.TEXT_FIELDS_MAX;
-import static io.vecraft.coordinator.write.CollectionAdmin.TTL_S_MAX;
-import static io.vecraft.coordinator.write.CollectionAdmin.VECTORS_MAX;
-import static io.vecraft.coordinator.write.CollectionAdmin.WEIGHT_MAX;
+import static io.vecraft.coordinator.admin.CollectionAdmin.TEXT_FIELDS_MAX;
+import static io.vecraft.coordinator.admin.CollectionAdmin.TTL_S_MAX;
+import static io.vecraft.coordinator.admin.CollectionAdmin.VECTORS_MAX;
+import static io.vecraft.coordinator.admin.CollectionAdmin.WEIGHT_MAX;
 import static io.vecraft.edge.body.Schemas.ref;
 import static io.vecraft.edge.body.Types.choice;
 
 import com.google.protobuf.Message;
+import io.vecraft.edge.admin.CollectionParams;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.api.Manhattan;

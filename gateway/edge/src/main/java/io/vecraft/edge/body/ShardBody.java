@@ -13,8 +13,8 @@ public final class ShardBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
-    static final Table<Parts> TABLE =
+  public static final class Parts {
+    public static final Table<Parts> TABLE =
         new Table<Parts>("ShardRequest")
             .field(
                 "partition",

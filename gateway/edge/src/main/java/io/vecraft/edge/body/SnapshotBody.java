@@ -1,6 +1,6 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.call.Archives.NewSnapshot;
+import io.vecraft.edge.admin.Archives.NewSnapshot;
 import io.vecraft.edge.call.Checks;
 import java.time.Duration;
 
@@ -16,12 +16,12 @@ public final class SnapshotBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Type<String> NAME =
         Type.ofText(
             Schemas.ref("SnapshotName"), (name, checks, path) -> Checks.snapshot(name, path));
 
-    static final Table<Parts> TABLE =
+    public static final Table<Parts> TABLE =
         new Table<Parts>("SnapshotRequest")
             .example("{\"name\": \"before-migration\", \"keep_s\": 2592000}")
             .field(

@@ -14,10 +14,10 @@ public final class SwapBody {
   public record Pair(String a, String b) {}
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Type<String> NAME = Types.STRING.describedAs(Types.COLLECTION.schema());
 
-    static final Table<Parts> TABLE =
+    public static final Table<Parts> TABLE =
         new Table<Parts>("SwapRequest")
             .field("a", NAME, (p, v) -> p.a = v, "One collection")
             .needsByLaterCheck("a")

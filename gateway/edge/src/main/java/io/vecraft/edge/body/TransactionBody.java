@@ -6,13 +6,13 @@ import static io.vecraft.edge.body.RecordBody.Parts.TRANSACTION_PATCH;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.RecordParams;
-import io.vecraft.edge.call.Writes.Step;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.write.RecordParams;
+import io.vecraft.edge.write.Writes.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -7,9 +7,9 @@ import static io.vecraft.edge.body.Types.INCLUDE;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.search.QueryParams;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.WireFilters;

@@ -3,8 +3,8 @@ package io.vecraft.edge.body;
 import static io.vecraft.edge.body.Schemas.ref;
 
 import io.vecraft.common.error.ErrorCode;
-import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.CollectionAdmin;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.request.Ack;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.json.JsonIn;

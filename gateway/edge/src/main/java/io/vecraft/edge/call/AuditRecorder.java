@@ -128,20 +128,20 @@ public final class AuditRecorder implements Audit {
   }
 
   /** Adds an event of a read; {@link #requireIfStrict} takes the result. */
-  CompletableFuture<Boolean> read(Call call, JsonOut event) {
+  public CompletableFuture<Boolean> read(Call call, JsonOut event) {
     return writer.add(event, call.requestId());
   }
 
-  boolean isStrict() {
+  public boolean isStrict() {
     return settings.mode() == AuditSettings.Mode.STRICT;
   }
 
-  AuditSettings settings() {
+  public AuditSettings settings() {
     return settings;
   }
 
   /** In the strict mode, waits until the events are durable. */
-  void requireIfStrict(Call call, List<CompletableFuture<Boolean>> added) {
+  public void requireIfStrict(Call call, List<CompletableFuture<Boolean>> added) {
     if (!isStrict()) {
       return;
     }
@@ -175,7 +175,8 @@ public final class AuditRecorder implements Audit {
   }
 
   /** The same of a collection; empty for none. */
-  JsonOut event(AuditKind kind, Call call, String collection, @Nullable VecraftException failure) {
+  public JsonOut event(
+      AuditKind kind, Call call, String collection, @Nullable VecraftException failure) {
     Permit permit = call.permit();
     JsonOut event = kind.event().text("principal", call.principal().name());
     origin(optional(event, "credential", call.principal().credentialId()), call);

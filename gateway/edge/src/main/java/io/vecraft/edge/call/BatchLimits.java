@@ -4,17 +4,17 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.proto.query.QueryTreeOrBuilder;
 
 /** Admits a request that has several queries. Safe for concurrent use. */
-final class BatchLimits {
+public final class BatchLimits {
   private final CallFactory calls;
   private final Checks checks;
 
-  BatchLimits(CallFactory calls, Checks checks) {
+  public BatchLimits(CallFactory calls, Checks checks) {
     this.calls = calls;
     this.checks = checks;
   }
 
   /** The most hits of one page; with groups, {@code k} counts those. */
-  static long hits(int k, QueryTreeOrBuilder page) {
+  public static long hits(int k, QueryTreeOrBuilder page) {
     return (long) k * Math.max(1, page.getGroupBy().getSize());
   }
 
@@ -23,7 +23,7 @@ final class BatchLimits {
    *
    * @param hits the most that all queries together can have
    */
-  void admit(Call call, String collection, int queries, long hits, String field) {
+  public void admit(Call call, String collection, int queries, long hits, String field) {
     checks.items(queries, field);
     if (hits > checks.limits().get(Limit.BATCH_HITS)) {
       String value = "%d (%d queries with k %d)".formatted(hits, queries, hits / queries);

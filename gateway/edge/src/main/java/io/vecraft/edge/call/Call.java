@@ -2,7 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.Share;
-import io.vecraft.coordinator.write.WriteContext;
+import io.vecraft.coordinator.request.WriteContext;
 import io.vecraft.edge.auth.CallScope;
 import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.auth.Principal;

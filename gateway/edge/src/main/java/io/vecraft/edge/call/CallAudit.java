@@ -66,7 +66,7 @@ public final class CallAudit {
    *
    * @throws VecraftException {@code audit_unavailable} in the strict mode, if that is not durable
    */
-  void shows(Call call, AuditKind kind, Consumer<JsonOut> fields) {
+  public void shows(Call call, AuditKind kind, Consumer<JsonOut> fields) {
     if (recorder != null) {
       recorder.shows(call, kind, fields);
     }
@@ -79,7 +79,7 @@ public final class CallAudit {
     return address.get();
   }
 
-  String requestText() {
+  public String requestText() {
     return request.get();
   }
 }

@@ -8,7 +8,7 @@ import io.opentelemetry.api.trace.SpanContext;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.write.RequestIds;
+import io.vecraft.coordinator.request.RequestIds;
 import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Holder;
@@ -35,7 +35,7 @@ public final class CallFactory {
   private static final int TRACE_ID_TO = 35;
   private static final int SPAN_ID_TO = 52;
   private static final int DECIMAL_CHARS = 18;
-  static final Pattern OWNER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,252}");
+  public static final Pattern OWNER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,252}");
   private static final Pattern ADDRESS_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d+");
 
   private final Limits limits;

@@ -1,7 +1,7 @@
 package io.vecraft.edge.call;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,7 +28,7 @@ public final class CallWarnings {
    * @param id empty if one is to be made
    * @param field of the request that a warning concerns
    */
-  record Subject(String id, String field) {}
+  public record Subject(String id, String field) {}
 
   /** The records with one reason. */
   private static final class Concerned {
@@ -62,7 +62,7 @@ public final class CallWarnings {
   }
 
   /** Adds a record to the one warning with that reason, which counts them and names the first. */
-  synchronized void add(String code, Subject record, String reason) {
+  public synchronized void add(String code, Subject record, String reason) {
     if (byReason == null) {
       byReason = new HashMap<>();
     }
@@ -76,7 +76,7 @@ public final class CallWarnings {
   }
 
   /** Takes a record out of the warning with that reason, unless some records are only counted. */
-  synchronized void withdraw(Subject record, String reason) {
+  public synchronized void withdraw(Subject record, String reason) {
     Concerned concerned = byReason == null ? null : byReason.get(reason);
     if (concerned != null && concerned.count <= KNOWN_MAX && concerned.known.remove(record)) {
       concerned.count--;

@@ -2,8 +2,8 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.write.CollectionAdmin;
-import io.vecraft.coordinator.write.Condition;
+import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.request.Condition;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.index.filter.Filter;
@@ -255,5 +255,23 @@ public final class Checks {
 
   public static VecraftException invalid(String message, String field) {
     return new VecraftException(ErrorCode.INVALID_ARGUMENT, message, field);
+  }
+
+  /** The number of a partition in a path. */
+  public static int partition(String text) {
+    if (!text.matches("[0-9]{1,4}")) {
+      throw invalid("a partition is a number", "partition");
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** A filter in either form; both must match. */
+  public Optional<Filter> filterOfMessage(String sql, Map<String, String> map) {
+    if (sql.isEmpty()) {
+      return map.isEmpty() ? Optional.empty() : Optional.of(filterMap(map, "filters"));
+    }
+    Filter first = filterText(sql, "filter");
+    return Optional.of(
+        map.isEmpty() ? first : new Filter.And(List.of(first, filterMap(map, "filters"))));
   }
 }

@@ -54,12 +54,12 @@ public final class ReadParams {
     standby = wanted;
   }
 
-  boolean isOfStandby() {
+  public boolean isOfStandby() {
     return standby;
   }
 
   /** The settings of the embedding with which the read compares. */
-  String embedding(CollectionDefinition definition) {
+  public String embedding(CollectionDefinition definition) {
     return Standby.requireKept(Standby.seenAt(definition, asOf.orElse(Long.MAX_VALUE), standby))
         .getEmbeddingJson();
   }
@@ -100,7 +100,7 @@ public final class ReadParams {
     var unusedBound = boundIn(headers);
   }
 
-  boolean isStrong() {
+  public boolean isStrong() {
     return level.equals(Optional.of(ConsistencyLevel.STRONG));
   }
 
@@ -155,7 +155,7 @@ public final class ReadParams {
   /**
    * The definition with an embedding exactly if this read has one; a collection may gain its first.
    */
-  CollectionDefinition embeddingOrNot(CollectionDefinition definition) {
+  public CollectionDefinition embeddingOrNot(CollectionDefinition definition) {
     return definition.getDimension() == 0 && definition.getLastColumn() > 0
         ? Standby.seenAt(definition, asOf.orElse(Long.MAX_VALUE), standby)
         : definition;

@@ -1,4 +1,4 @@
-/** What a call is, however it came: REST and gRPC turn their requests into these and back. */
+/** What all calls have in common: their caller, deadline, session, limits and warnings. */
 @NullMarked
 package io.vecraft.edge.call;
 

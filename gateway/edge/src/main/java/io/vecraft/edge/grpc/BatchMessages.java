@@ -1,12 +1,12 @@
 package io.vecraft.edge.grpc;
 
-import io.vecraft.coordinator.write.BatchAnswer;
-import io.vecraft.coordinator.write.Condition;
-import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.coordinator.request.BatchAnswer;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Writes;
-import io.vecraft.edge.call.Writes.Change;
+import io.vecraft.edge.write.Writes;
+import io.vecraft.edge.write.Writes.Change;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.BatchDelete;
 import io.vecraft.proto.api.BatchOperation;

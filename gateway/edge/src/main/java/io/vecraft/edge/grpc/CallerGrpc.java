@@ -8,7 +8,7 @@ import static io.vecraft.edge.response.CallerResponses.CHECK;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.auth.AccessCheck;
 import io.vecraft.edge.auth.Endpoint;
-import io.vecraft.edge.call.Callers;
+import io.vecraft.edge.identity.Callers;
 import io.vecraft.edge.response.CallerResponses;
 import io.vecraft.proto.api.AccessCheckRequest;
 import io.vecraft.proto.api.AccessCheckResponse;

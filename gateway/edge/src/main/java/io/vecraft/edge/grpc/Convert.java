@@ -6,16 +6,16 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
-import io.vecraft.coordinator.write.Ack;
+import io.vecraft.coordinator.request.Ack;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
-import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.edge.json.Structs;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
-import io.vecraft.index.filter.Filter;
+import io.vecraft.edge.write.RecordParams;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.api.ConsistencyInfo;
 import io.vecraft.proto.api.ConsistencyLevel;
@@ -28,7 +28,6 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -66,7 +65,7 @@ final class Convert {
       GrpcCall call,
       T value,
       io.vecraft.coordinator.read.ConsistencyInfo info,
-      List<io.vecraft.coordinator.Warning> warnings) {
+      List<io.vecraft.common.error.Warning> warnings) {
     return new Found<>(value, info, warnings, call.token(tokens.encode(info.sessionStamp())));
   }
 
@@ -156,16 +155,6 @@ final class Convert {
     return token.isEmpty() ? 0 : tokens.decode(token, "session_token");
   }
 
-  /** A filter in either form; both must match. */
-  Optional<Filter> filter(String sql, Map<String, String> map) {
-    if (sql.isEmpty()) {
-      return map.isEmpty() ? Optional.empty() : Optional.of(checks.filterMap(map, "filters"));
-    }
-    Filter first = checks.filterText(sql, "filter");
-    return Optional.of(
-        map.isEmpty() ? first : new Filter.And(List.of(first, checks.filterMap(map, "filters"))));
-  }
-
   RecordParams record(Record record, String path) {
     Optional<float[]> vector =
         record.getVectorCount() == 0
@@ -242,7 +231,7 @@ final class Convert {
     return record.build();
   }
 
-  static ItemResult result(io.vecraft.coordinator.write.ItemResult result) {
+  static ItemResult result(io.vecraft.coordinator.request.ItemResult result) {
     return ItemResult.newBuilder()
         .setId(result.id())
         .setVersion(result.version())
@@ -272,7 +261,7 @@ final class Convert {
     return field.equals(CheckedFilter.FIELD) && !sql.isEmpty() ? "filter" : field;
   }
 
-  static List<Warning> warnings(List<io.vecraft.coordinator.Warning> warnings, String sql) {
+  static List<Warning> warnings(List<io.vecraft.common.error.Warning> warnings, String sql) {
     if (warnings.isEmpty()) {
       return List.of();
     }

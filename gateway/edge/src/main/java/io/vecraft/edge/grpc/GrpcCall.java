@@ -3,7 +3,7 @@ package io.vecraft.edge.grpc;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.grpc.Context;
 import io.grpc.Metadata;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.HeaderNames;
 import java.util.List;

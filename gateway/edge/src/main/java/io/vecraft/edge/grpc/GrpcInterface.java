@@ -15,12 +15,15 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
-import io.vecraft.edge.call.Callers;
-import io.vecraft.edge.call.Health;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.service.Services;
+import io.vecraft.proto.api.ArchiveServiceGrpc;
+import io.vecraft.proto.api.CollectionServiceGrpc;
+import io.vecraft.proto.api.ErasureServiceGrpc;
+import io.vecraft.proto.api.IdentityServiceGrpc;
 import io.vecraft.proto.api.VectorSearchServiceGrpc;
 import java.util.List;
 import java.util.Optional;
@@ -49,21 +52,25 @@ public final class GrpcInterface {
         List.of(
             new SearchGrpc(
                 runner, convert, services.searches(), new SearchManyGrpc(convert, services)),
-            new CallerGrpc(runner, new Callers(services)),
+            new CallerGrpc(runner, services.callers()),
             new QueryGrpc(runner, convert, services),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),
             new TenantGrpc(
                 runner, convert, services.writes(), services.reads(), services::tenantGrants),
-            new CollectionGrpc(runner, convert, services.collections(), services.reads()),
+            new CollectionServiceGrpc.CollectionServiceImplBase() {},
             new LineageGrpc(runner, convert, services),
             new AuditGrpc(runner, services.audit(), convert),
-            new ErasureGrpc(runner, convert, services.erasures()),
-            new ArchiveGrpc(runner, services.archives()),
-            new IdentityGrpc(runner, convert, services),
-            new MetaGrpc(runner, convert, services));
+            new ErasureServiceGrpc.ErasureServiceImplBase() {},
+            new ArchiveServiceGrpc.ArchiveServiceImplBase() {},
+            new IdentityServiceGrpc.IdentityServiceImplBase() {},
+            new MetaGrpc(runner, services));
     String search = VectorSearchServiceGrpc.getSearchMethod().getFullMethodName();
-    return new GrpcApi(serve(services, api), Set.of(search));
+    return new GrpcApi(
+        serve(
+            services,
+            api.stream().map(new DeclaredMethods(runner, convert, services)::addedTo).toList()),
+        Set.of(search));
   }
 
   static GrpcService serve(Services services, List<BindableService> api) {

@@ -1,7 +1,6 @@
 package io.vecraft.edge.grpc;
 
 import static io.vecraft.edge.grpc.ResponseMessages.fill;
-import static io.vecraft.edge.response.JournalResponses.PARTITIONS;
 import static io.vecraft.edge.response.JournalResponses.RECORDS;
 import static io.vecraft.edge.response.LineageResponses.TAILED;
 import static io.vecraft.edge.response.LineageResponses.TRACE;
@@ -9,23 +8,20 @@ import static io.vecraft.edge.response.ReadResponses.HISTORY;
 
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.coordinator.read.HistoryAnswer;
-import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.edge.body.QueryBody;
-import io.vecraft.edge.call.AuditService;
-import io.vecraft.edge.call.Journals;
-import io.vecraft.edge.call.Reads;
-import io.vecraft.edge.call.Services;
+import io.vecraft.edge.lineage.AuditService;
+import io.vecraft.edge.lineage.Journals;
+import io.vecraft.edge.read.Reads;
 import io.vecraft.edge.response.JournalResponses;
 import io.vecraft.edge.response.ReadResponses;
-import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.DecidedRecord;
 import io.vecraft.proto.api.GetOperationRequest;
 import io.vecraft.proto.api.HistoryRequest;
 import io.vecraft.proto.api.HistoryResponse;
 import io.vecraft.proto.api.LineageServiceGrpc;
-import io.vecraft.proto.api.ListPartitionsRequest;
-import io.vecraft.proto.api.ListPartitionsResponse;
 import io.vecraft.proto.api.ReadPartitionRequest;
 import io.vecraft.proto.api.ReadPartitionResponse;
 import io.vecraft.proto.api.RequestTrace;
@@ -33,7 +29,6 @@ import io.vecraft.proto.api.TailRequest;
 import io.vecraft.proto.journal.PullResponse;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** {@code LineageService}. */
 final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
@@ -44,7 +39,6 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   private final Journals journals;
   private final Reads reads;
   private final AuditService audit;
-  private final Supplier<Catalog> catalog;
 
   LineageGrpc(GrpcRunner runner, Convert convert, Services services) {
     this.runner = runner;
@@ -52,7 +46,6 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
     this.journals = services.journals();
     this.reads = services.reads();
     this.audit = services.audit();
-    this.catalog = services.catalog();
   }
 
   @Override
@@ -92,17 +85,6 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
           var found = convert.found(call, history, answer.consistency(), answer.warnings());
           return fill(HistoryResponse.newBuilder(), HISTORY, found, request.getMetadataAsJson())
               .build();
-        });
-  }
-
-  @Override
-  public void listPartitions(
-      ListPartitionsRequest request, StreamObserver<ListPartitionsResponse> out) {
-    runner.read(
-        out,
-        call -> {
-          var all = new JournalResponses.Partitions(journals.status(call.call()), catalog.get());
-          return fill(ListPartitionsResponse.newBuilder(), PARTITIONS, all).build();
         });
   }
 

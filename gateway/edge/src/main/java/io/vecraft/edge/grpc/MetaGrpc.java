@@ -2,73 +2,48 @@ package io.vecraft.edge.grpc;
 
 import static io.vecraft.edge.grpc.ResponseMessages.fill;
 import static io.vecraft.edge.response.ClusterResponses.CLUSTER;
-import static io.vecraft.edge.response.KeyResponses.KEYS;
-import static io.vecraft.edge.response.KeyResponses.KEY_CHANGED;
-import static io.vecraft.edge.response.KeyResponses.KEY_REVOKED;
-import static io.vecraft.edge.response.KeyResponses.NEW_KEY;
 
 import io.grpc.stub.StreamObserver;
-import io.vecraft.edge.access.Wanted.KeySpec;
-import io.vecraft.edge.auth.Secret;
-import io.vecraft.edge.body.KeyBody;
+import io.vecraft.edge.admin.Cluster;
+import io.vecraft.edge.admin.CollectionService;
 import io.vecraft.edge.call.CallFactory;
-import io.vecraft.edge.call.Cluster;
-import io.vecraft.edge.call.CollectionService;
-import io.vecraft.edge.call.KeyService;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Gate;
 import io.vecraft.edge.response.ClusterResponses;
+import io.vecraft.edge.service.Services;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.api.CatalogCollection;
 import io.vecraft.proto.api.CatalogDescription;
-import io.vecraft.proto.api.ChangeKeyRequest;
-import io.vecraft.proto.api.ChangeKeyResponse;
 import io.vecraft.proto.api.ClusterDescription;
-import io.vecraft.proto.api.CreateKeyRequest;
-import io.vecraft.proto.api.CreateKeyResponse;
-import io.vecraft.proto.api.GetClusterRequest;
-import io.vecraft.proto.api.ListKeysRequest;
-import io.vecraft.proto.api.ListKeysResponse;
 import io.vecraft.proto.api.MetaServiceGrpc;
 import io.vecraft.proto.api.Placement;
-import io.vecraft.proto.api.RevokeKeyRequest;
-import io.vecraft.proto.api.RevokeKeyResponse;
-import io.vecraft.proto.api.RotateKeyRequest;
 import io.vecraft.proto.api.WatchCatalogRequest;
 import io.vecraft.proto.api.WatchClusterRequest;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** {@code MetaService}. */
+/** The streams of {@code MetaService}. */
 final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
   private static final long CATALOG_POLL_MS = 50;
   private static final long CLUSTER_POLL_MS = 1_000;
 
   private final GrpcRunner runner;
-  private final Convert convert;
   private final Services services;
   private final CollectionService collections;
   private final Cluster cluster;
   private final CallFactory calls;
   private final Gate subscriptions;
 
-  MetaGrpc(GrpcRunner runner, Convert convert, Services services) {
+  MetaGrpc(GrpcRunner runner, Services services) {
     this.runner = runner;
-    this.convert = convert;
     this.services = services;
     this.collections = services.collections();
     this.cluster = services.cluster();
     this.calls = services.calls();
     this.subscriptions = services.traffic().inFlight().subscriptions();
-  }
-
-  @Override
-  public void getCluster(GetClusterRequest request, StreamObserver<ClusterDescription> out) {
-    runner.read(out, this::cluster);
   }
 
   @Override
@@ -132,68 +107,5 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
   private ClusterDescription cluster(GrpcCall call) {
     var state = new ClusterResponses.State(cluster.describe(call.call()), services.catalog().get());
     return fill(ClusterDescription.newBuilder(), CLUSTER, state).build();
-  }
-
-  @Override
-  public void createKey(CreateKeyRequest request, StreamObserver<CreateKeyResponse> out) {
-    runner.write(
-        out,
-        call ->
-            withSecret(
-                call,
-                keys()
-                    .create(
-                        call.call(), KeyBody.read(request, convert.checks()), Secret.newKey())));
-  }
-
-  @Override
-  public void rotateKey(RotateKeyRequest request, StreamObserver<CreateKeyResponse> out) {
-    runner.write(
-        out,
-        call -> {
-          long overlapS =
-              request.hasOverlapS() ? request.getOverlapS() : KeyService.OVERLAP_DEFAULT_S;
-          return withSecret(
-              call,
-              keys().rotate(call.call(), request.getId(), overlapS, request.getKeepPrevious()));
-        });
-  }
-
-  private CreateKeyResponse withSecret(GrpcCall call, KeyService.Changed made) {
-    var result = convert.written(call, made, made.stamp());
-    return fill(CreateKeyResponse.newBuilder(), NEW_KEY, result).build();
-  }
-
-  @Override
-  public void changeKey(ChangeKeyRequest request, StreamObserver<ChangeKeyResponse> out) {
-    runner.write(
-        out,
-        call -> {
-          KeySpec wanted = KeyBody.read(request, convert.checks());
-          KeyService.Changed done = keys().change(call.call(), request.getId(), wanted);
-          var result = convert.written(call, done, done.stamp());
-          return fill(ChangeKeyResponse.newBuilder(), KEY_CHANGED, result).build();
-        });
-  }
-
-  @Override
-  public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> out) {
-    runner.read(
-        out, call -> fill(ListKeysResponse.newBuilder(), KEYS, keys().list(call.call())).build());
-  }
-
-  private KeyService keys() {
-    return services.access().keys();
-  }
-
-  @Override
-  public void revokeKey(RevokeKeyRequest request, StreamObserver<RevokeKeyResponse> out) {
-    runner.write(
-        out,
-        call -> {
-          String id = request.getId();
-          var result = convert.written(call, id, keys().revoke(call.call(), id));
-          return fill(RevokeKeyResponse.newBuilder(), KEY_REVOKED, result).build();
-        });
   }
 }

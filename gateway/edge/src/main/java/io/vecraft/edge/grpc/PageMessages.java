@@ -1,7 +1,7 @@
 package io.vecraft.edge.grpc;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.vecraft.edge.call.Pages;
+import io.vecraft.edge.read.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.FacetResult;
 import io.vecraft.proto.api.FieldValue;

@@ -4,19 +4,19 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.coordinator.read.CountAnswer;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
-import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.Condition;
-import io.vecraft.coordinator.write.FilterAnswer;
-import io.vecraft.coordinator.write.ItemResult.Outcome;
-import io.vecraft.coordinator.write.WriteAnswer;
-import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.Condition;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.coordinator.request.ItemResult.Outcome;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Reads;
-import io.vecraft.edge.call.RecordParams;
-import io.vecraft.edge.call.Writes;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.read.Reads;
+import io.vecraft.edge.write.RecordParams;
+import io.vecraft.edge.write.Writes;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.api.CountRequest;
@@ -134,7 +134,8 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   private PatchManyResponse patchMany(GrpcCall call, PatchManyRequest request) {
     String collection = convert.collection(request.getCollection(), "collection");
     Ack ack = Convert.ack(request.getAck());
-    Optional<Filter> filter = convert.filter(request.getFilter(), request.getFiltersMap());
+    Optional<Filter> filter =
+        convert.checks().filterOfMessage(request.getFilter(), request.getFiltersMap());
     if (filter.isPresent() == request.getAll()) {
       throw Checks.invalid("either a filter or all is needed", "filter");
     }
@@ -207,7 +208,8 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   private DeleteManyResponse deleteMany(GrpcCall call, DeleteManyRequest request) {
     String collection = convert.collection(request.getCollection(), "collection");
     Ack ack = Convert.ack(request.getAck());
-    Optional<Filter> filter = convert.filter(request.getFilter(), request.getFiltersMap());
+    Optional<Filter> filter =
+        convert.checks().filterOfMessage(request.getFilter(), request.getFiltersMap());
     int ways =
         (request.getIdsCount() > 0 ? 1 : 0)
             + (filter.isPresent() ? 1 : 0)
@@ -313,7 +315,9 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
                       reads.scroll(
                           session(call, request.getRead()),
                           convert.collection(request.getCollection(), "collection"),
-                          convert.filter(request.getFilter(), request.getFiltersMap()),
+                          convert
+                              .checks()
+                              .filterOfMessage(request.getFilter(), request.getFiltersMap()),
                           limit,
                           request.getCursor().isEmpty()
                               ? Optional.empty()
@@ -345,7 +349,9 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
                       reads.count(
                           session(call, request.getRead()),
                           convert.collection(request.getCollection(), "collection"),
-                          convert.filter(request.getFilter(), request.getFiltersMap()),
+                          convert
+                              .checks()
+                              .filterOfMessage(request.getFilter(), request.getFiltersMap()),
                           request.getDeleteTimes(),
                           convert.read(request.getRead(), call.headers())));
           return CountResponse.newBuilder()

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.edge.body.DefinitionField;
+import io.vecraft.edge.json.Structs;
 import io.vecraft.edge.response.ResponseTable;
 import java.util.List;
 import java.util.Map;

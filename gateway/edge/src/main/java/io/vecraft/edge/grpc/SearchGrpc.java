@@ -3,14 +3,14 @@ package io.vecraft.edge.grpc;
 import static io.vecraft.edge.body.SearchBody.TABLE;
 
 import io.grpc.stub.StreamObserver;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.BoostFields;
 import io.vecraft.edge.body.PageFields;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Pages;
-import io.vecraft.edge.call.SearchParams;
-import io.vecraft.edge.call.Searches;
+import io.vecraft.edge.read.Pages;
+import io.vecraft.edge.search.SearchParams;
+import io.vecraft.edge.search.Searches;
 import io.vecraft.proto.api.SearchInfo;
 import io.vecraft.proto.api.SearchManyRequest;
 import io.vecraft.proto.api.SearchManyResponse;
@@ -107,7 +107,10 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     }
     params.read.allowPartial(request.getAllowPartial());
     params.collection(convert.collection(request.getCollection(), "collection"));
-    convert.filter(request.getFilter(), request.getFiltersMap()).ifPresent(params::filter);
+    convert
+        .checks()
+        .filterOfMessage(request.getFilter(), request.getFiltersMap())
+        .ifPresent(params::filter);
     if (request.getExact()) {
       TABLE.set("exact", true, checks, params);
     }

@@ -2,12 +2,12 @@ package io.vecraft.edge.grpc;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Pages;
-import io.vecraft.edge.call.SearchManyParams;
-import io.vecraft.edge.call.Services;
+import io.vecraft.edge.read.Pages;
+import io.vecraft.edge.search.SearchManyParams;
+import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.SearchManyRequest;
 import io.vecraft.proto.api.SearchManyResponse;
 import io.vecraft.proto.api.SearchRequest;

@@ -5,10 +5,10 @@ import static io.vecraft.edge.response.ReadResponses.TENANTS;
 
 import io.grpc.stub.StreamObserver;
 import io.vecraft.coordinator.read.TenantsAnswer;
-import io.vecraft.coordinator.write.FilterAnswer;
-import io.vecraft.edge.call.Reads;
-import io.vecraft.edge.call.TenantGrants;
-import io.vecraft.edge.call.Writes;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.edge.identity.TenantGrants;
+import io.vecraft.edge.read.Reads;
+import io.vecraft.edge.write.Writes;
 import io.vecraft.proto.api.DeleteManyResponse;
 import io.vecraft.proto.api.DeleteTenantRequest;
 import io.vecraft.proto.api.ListTenantsRequest;

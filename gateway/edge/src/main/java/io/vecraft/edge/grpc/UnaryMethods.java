@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.vecraft.edge.auth.Endpoint;
-import io.vecraft.edge.call.Services;
+import io.vecraft.edge.service.Services;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,12 @@ package io.vecraft.edge.limits;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.inference.embedding.EmbeddingPolicy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The values of all limits. Immutable. */
 public final class Limits {
@@ -71,5 +76,11 @@ public final class Limits {
         "%s is over the limit of %d %s (%s)"
             .formatted(value, get(limit), limit.help(), limit.flag()),
         field);
+  }
+
+  /** What embedding providers may do within these limits. */
+  public EmbeddingPolicy embeddingPolicy(List<URI> allowedUrls, Optional<Path> keyDirectory) {
+    return EmbeddingPolicy.of(
+        allowedUrls, keyDirectory, get(Limit.EMBEDDING_CALL_MS), getInt(Limit.EMBEDDING_TEXTS));
   }
 }

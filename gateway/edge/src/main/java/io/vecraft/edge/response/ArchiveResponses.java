@@ -9,7 +9,7 @@ import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.listing;
 import static io.vecraft.edge.response.Formats.object;
 
-import io.vecraft.edge.call.Archives;
+import io.vecraft.edge.admin.Archives;
 import io.vecraft.proto.journal.ArchivedSnapshot;
 import io.vecraft.proto.journal.RekeyResponse;
 import java.util.List;

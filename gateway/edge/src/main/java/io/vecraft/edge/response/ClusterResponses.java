@@ -13,8 +13,8 @@ import static io.vecraft.edge.response.Formats.choice;
 import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
-import io.vecraft.edge.call.Cluster;
-import io.vecraft.edge.call.Nodes;
+import io.vecraft.edge.admin.Cluster;
+import io.vecraft.edge.admin.Nodes;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.DatabaseOrigin;

@@ -6,9 +6,9 @@ import static io.vecraft.edge.response.Formats.TEXT;
 import static io.vecraft.edge.response.Formats.list;
 
 import io.vecraft.edge.body.Schemas;
-import io.vecraft.edge.call.Evaluation;
-import io.vecraft.edge.call.Evaluation.Ranked;
-import io.vecraft.edge.call.Evaluation.Variant;
+import io.vecraft.edge.search.Evaluation;
+import io.vecraft.edge.search.Evaluation.Ranked;
+import io.vecraft.edge.search.Evaluation.Variant;
 
 /** The response to an evaluation. */
 public final class EvaluationResponse {

@@ -8,7 +8,7 @@ import static io.vecraft.edge.response.Formats.STAMP_OR_NONE;
 import static io.vecraft.edge.response.Formats.TEXT;
 import static io.vecraft.edge.response.Formats.list;
 
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.edge.body.Schemas;

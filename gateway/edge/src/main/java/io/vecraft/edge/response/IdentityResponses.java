@@ -13,8 +13,8 @@ import io.vecraft.edge.access.Wanted.Document;
 import io.vecraft.edge.access.Wanted.IdentitySpec;
 import io.vecraft.edge.access.Wanted.RoleSpec;
 import io.vecraft.edge.auth.IdentityNames;
-import io.vecraft.edge.call.IdentityService.Described;
-import io.vecraft.edge.call.IdentityService.DescribedRole;
+import io.vecraft.edge.identity.IdentityService.Described;
+import io.vecraft.edge.identity.IdentityService.DescribedRole;
 import java.util.List;
 
 /** The responses about roles, users, subjects and groups. */

@@ -12,8 +12,8 @@ import static io.vecraft.edge.response.Formats.choice;
 import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
-import io.vecraft.coordinator.Warning;
-import io.vecraft.edge.call.Journals;
+import io.vecraft.common.error.Warning;
+import io.vecraft.edge.lineage.Journals;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.PartitionHomes;

@@ -6,10 +6,10 @@ import static io.vecraft.edge.response.Formats.TEXTS;
 import static io.vecraft.edge.response.Formats.TIME;
 import static io.vecraft.edge.response.Formats.listing;
 
-import io.vecraft.edge.call.KeyService;
-import io.vecraft.edge.call.KeyService.Key;
-import io.vecraft.edge.call.TokenService.Described;
-import io.vecraft.edge.call.TokenService.Made;
+import io.vecraft.edge.identity.KeyService;
+import io.vecraft.edge.identity.KeyService.Key;
+import io.vecraft.edge.identity.TokenService.Described;
+import io.vecraft.edge.identity.TokenService.Made;
 import java.util.List;
 
 /** The responses about keys, sessions and tokens. */

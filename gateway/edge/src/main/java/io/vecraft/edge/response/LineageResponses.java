@@ -10,10 +10,10 @@ import static io.vecraft.edge.response.Formats.TEXT;
 import static io.vecraft.edge.response.Formats.TEXTS;
 import static io.vecraft.edge.response.Formats.list;
 
-import io.vecraft.coordinator.write.Lineage.DecidedOperation;
-import io.vecraft.coordinator.write.Lineage.DecidedRecord;
+import io.vecraft.coordinator.lineage.Lineage.DecidedOperation;
+import io.vecraft.coordinator.lineage.Lineage.DecidedRecord;
 import io.vecraft.edge.body.Schemas;
-import io.vecraft.edge.call.AuditService;
+import io.vecraft.edge.lineage.AuditService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

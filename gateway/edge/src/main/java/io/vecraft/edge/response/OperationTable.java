@@ -9,8 +9,8 @@ import static io.vecraft.edge.response.Formats.TEXTS;
 import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
-import io.vecraft.edge.call.ErasureService;
-import io.vecraft.edge.call.Journals;
+import io.vecraft.edge.admin.ErasureService;
+import io.vecraft.edge.lineage.Journals;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.AliasAction;

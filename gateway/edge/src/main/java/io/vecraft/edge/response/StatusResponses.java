@@ -10,8 +10,8 @@ import static io.vecraft.edge.response.Formats.object;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.body.Schemas;
-import io.vecraft.edge.call.Health;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -13,7 +13,7 @@ import static io.vecraft.edge.response.Formats.object;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ShardDescription;
-import io.vecraft.edge.call.Reads;
+import io.vecraft.edge.read.Reads;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Comparator;

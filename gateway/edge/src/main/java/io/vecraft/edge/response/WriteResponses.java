@@ -10,10 +10,10 @@ import static io.vecraft.edge.response.Formats.choice;
 import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
-import io.vecraft.coordinator.write.BatchAnswer;
-import io.vecraft.coordinator.write.FilterAnswer;
-import io.vecraft.coordinator.write.ItemResult;
-import io.vecraft.coordinator.write.ItemResult.Outcome;
+import io.vecraft.coordinator.request.BatchAnswer;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.ItemResult.Outcome;
 import io.vecraft.edge.body.Schemas;
 import java.util.List;
 

@@ -8,13 +8,13 @@ import io.vecraft.common.Deadline;
 import io.vecraft.edge.audit.AuditQuery;
 import io.vecraft.edge.audit.AuditScan;
 import io.vecraft.edge.auth.Endpoint;
-import io.vecraft.edge.call.AuditService;
 import io.vecraft.edge.call.CallFactory;
-import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.HeaderNames;
-import io.vecraft.edge.call.Services;
+import io.vecraft.edge.identity.Callers;
+import io.vecraft.edge.lineage.AuditService;
 import io.vecraft.edge.response.LineageResponses;
+import io.vecraft.edge.service.Services;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class AuditRoutes {
     this.audit = services.audit();
     this.streams = streams;
     this.checks = services.checks();
-    this.callers = new Callers(services);
+    this.callers = services.callers();
   }
 
   List<Route> routes() {

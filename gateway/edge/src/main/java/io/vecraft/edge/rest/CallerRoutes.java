@@ -10,7 +10,7 @@ import io.vecraft.edge.auth.AccessCheck;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.body.AccessCheckBody;
-import io.vecraft.edge.call.Callers;
+import io.vecraft.edge.identity.Callers;
 import io.vecraft.edge.response.CallerResponses;
 import java.io.IOException;
 import java.io.UncheckedIOException;

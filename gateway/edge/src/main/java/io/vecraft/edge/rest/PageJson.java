@@ -1,8 +1,8 @@
 package io.vecraft.edge.rest;
 
 import com.fasterxml.jackson.core.io.SerializedString;
-import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.read.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.FacetResult;

@@ -5,32 +5,34 @@ import static com.linecorp.armeria.common.HttpMethod.GET;
 import static com.linecorp.armeria.common.HttpMethod.PATCH;
 import static com.linecorp.armeria.common.HttpMethod.POST;
 
+import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.CountAnswer;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
-import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.BatchAnswer;
-import io.vecraft.coordinator.write.ItemResult;
-import io.vecraft.coordinator.write.WriteAnswer;
-import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.BatchAnswer;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.DeleteBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.TransactionBody;
-import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Reads;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.StampText;
-import io.vecraft.edge.call.Writes;
+import io.vecraft.edge.identity.Callers;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.read.Reads;
+import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.ResponseTable;
 import io.vecraft.edge.response.WriteResponses;
 import io.vecraft.edge.response.Written;
+import io.vecraft.edge.service.Services;
+import io.vecraft.edge.write.Writes;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.VersionView;
@@ -64,12 +66,18 @@ final class RecordRoutes {
     this.writes = services.writes();
     this.reads = services.reads();
     this.checks = services.checks();
-    this.callers = new Callers(services);
+    this.callers = services.callers();
     this.writers = writers;
   }
 
   List<Route> routes() {
     return List.of(
+        Route.of(
+            GET,
+            "/v1/collections/{collection}/checksums",
+            Endpoint.CHECKSUMS,
+            this::checksums,
+            "as_of"),
         Route.of(POST, "/v1/vectors", Endpoint.UPSERT, this::insert),
         Route.of(POST, VECTORS, Endpoint.UPSERT, this::upsert),
         Route.of(GET, VECTOR, Endpoint.GET_RECORDS, this::one, "as_of"),
@@ -293,5 +301,10 @@ final class RecordRoutes {
             .toList();
     var result = writers.result(x, items, answer.stamp(), answer.sessionStamp());
     return Writers.written(200, new JsonOut(), WriteResponses.COMMITTED, result);
+  }
+
+  private Answer checksums(Exchange x, byte[] body) {
+    ChecksumAnswer answer = reads.checksums(x.call(), collection(x), x.read());
+    return writers.read(CollectionResponses.CHECKSUMS.json(answer), answer.consistency());
   }
 }

@@ -14,7 +14,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Share;
-import io.vecraft.coordinator.write.RequestIds;
+import io.vecraft.coordinator.request.RequestIds;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.CallFactory;

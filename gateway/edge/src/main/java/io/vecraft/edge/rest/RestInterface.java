@@ -1,26 +1,18 @@
 package io.vecraft.edge.rest;
 
 import io.vecraft.edge.body.AccessCheckBody;
-import io.vecraft.edge.body.AliasBody;
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.Bodies;
-import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DeleteBody;
-import io.vecraft.edge.body.DrainBody;
-import io.vecraft.edge.body.IdentityBody;
 import io.vecraft.edge.body.JournalBody;
-import io.vecraft.edge.body.PartitionBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.body.SearchManyBody;
-import io.vecraft.edge.body.ShardBody;
-import io.vecraft.edge.body.SnapshotBody;
-import io.vecraft.edge.body.SwapBody;
 import io.vecraft.edge.body.TransactionBody;
-import io.vecraft.edge.call.Callers;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.operation.Administration;
+import io.vecraft.edge.service.Services;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -58,46 +50,25 @@ public final class RestInterface {
                 services,
                 writers)
             .routes());
-    routes.addAll(
-        new CollectionRoutes(
-                new CollectionBody(bodies),
-                new ShardBody(bodies),
-                new SwapBody(bodies),
-                services.collections(),
-                services.reads(),
-                writers,
-                services.checks())
-            .routes());
+
     routes.addAll(
         new LineageRoutes(
                 services.audit(),
                 services.journals(),
                 new JournalBody(bodies),
-                new PartitionBody(bodies),
-                services.catalog(),
                 tails,
-                writers,
                 services.checks())
             .routes());
-    routes.addAll(new KeyRoutes(bodies, services, writers).routes());
-    routes.addAll(new IdentityRoutes(new IdentityBody(bodies), services, writers).routes());
+
     routes.addAll(new AuditRoutes(services, tails).routes());
     routes.addAll(
-        new CallerRoutes(new AccessCheckBody(bodies), new Callers(services), routes).routes());
-    routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
+        new CallerRoutes(new AccessCheckBody(bodies), services.callers(), routes).routes());
+
     routes.addAll(new TenantRoutes(services, writers).routes());
-    routes.addAll(new ErasureRoutes(services.erasures(), bodies, services.checks()).routes());
-    routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());
-    routes.addAll(
-        new SystemRoutes(
-                services.cluster(),
-                services.nodes(),
-                new DrainBody(bodies),
-                services.health(),
-                services.metrics(),
-                services.catalog(),
-                writers)
-            .routes());
+
+    routes.addAll(new SystemRoutes(services.health(), services.metrics()).routes());
+    Administration.ALL.forEach(
+        operation -> routes.add(DeclaredRoutes.of(operation, services, bodies)));
     return new RestService(
         List.copyOf(routes),
         services.calls(),

@@ -3,10 +3,10 @@ package io.vecraft.edge.rest;
 import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SearchManyBody;
-import io.vecraft.edge.call.Pages;
-import io.vecraft.edge.call.SearchManyParams;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.read.Pages;
+import io.vecraft.edge.search.SearchManyParams;
+import io.vecraft.edge.service.Services;
 import io.vecraft.proto.query.QueryPage;
 import java.util.List;
 

@@ -6,10 +6,10 @@ import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.Pages;
-import io.vecraft.edge.call.SearchParams;
-import io.vecraft.edge.call.Searches;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.read.Pages;
+import io.vecraft.edge.search.SearchParams;
+import io.vecraft.edge.search.Searches;
 import java.util.List;
 
 /** Searches. */

@@ -7,7 +7,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.write.Lineage;
+import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;

@@ -4,12 +4,12 @@ import static com.linecorp.armeria.common.HttpMethod.DELETE;
 import static com.linecorp.armeria.common.HttpMethod.GET;
 
 import io.vecraft.coordinator.read.TenantsAnswer;
-import io.vecraft.coordinator.write.FilterAnswer;
+import io.vecraft.coordinator.request.FilterAnswer;
 import io.vecraft.edge.auth.Endpoint;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.WriteResponses;
+import io.vecraft.edge.service.Services;
 import java.util.List;
 
 /** The tenants of a collection. */

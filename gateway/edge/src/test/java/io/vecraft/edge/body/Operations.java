@@ -1,14 +1,11 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.response.ArchiveResponses;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.operation.Administration;
 import io.vecraft.edge.response.CallerResponses;
-import io.vecraft.edge.response.ClusterResponses;
 import io.vecraft.edge.response.CollectionResponses;
-import io.vecraft.edge.response.ErasureResponses;
 import io.vecraft.edge.response.EvaluationResponse;
-import io.vecraft.edge.response.IdentityResponses;
 import io.vecraft.edge.response.JournalResponses;
-import io.vecraft.edge.response.KeyResponses;
 import io.vecraft.edge.response.LineageResponses;
 import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.StatusResponses;
@@ -20,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the OpenAPI document says of each route beyond what the route itself knows: its id, its
- * summary, and the tables of its bodies. In a path, {@code ...} stands for the collection's.
+ * What the OpenAPI document says of each hand-written route beyond what the route itself knows: its
+ * id, its summary, and the tables of its bodies. In a path, {@code ...} stands for the
+ * collection's.
  */
 final class Operations {
   private static final Schemas.Named DELETED =
@@ -82,12 +80,13 @@ final class Operations {
   static List<Operation> all() {
     var operations = new Operations();
     operations.records();
+    operations.declared();
     operations.collections();
-    operations.erasures();
+
     operations.identities();
     operations.journal();
     operations.cluster();
-    operations.credentials();
+
     return operations.all;
   }
 
@@ -182,72 +181,7 @@ final class Operations {
         .returns(200, WriteResponses.COMMITTED);
   }
 
-  private void erasures() {
-    add(
-            "POST /v1/erasures",
-            "erase",
-            "Erase records, a tenant or a collection from every moment and file")
-        .takes(ErasureBody.TABLE)
-        .returns(201, ErasureResponses.ERASURE);
-    add("POST /v1/erasures/preview", "previewErasure", "What an erasure would cover")
-        .takes(ErasureBody.TABLE)
-        .returns(200, ErasureResponses.PREVIEW);
-    add("GET /v1/erasures", "erasures", "The erasures, the newest first")
-        .returns(200, ErasureResponses.ERASURES);
-    add("GET /v1/erasures/{erasure}", "erasure", "How far an erasure has come")
-        .returns(200, ErasureResponses.ERASURE);
-    add(
-            "GET /v1/erasures/{erasure}/verify",
-            "verifyErasure",
-            "Inspect every place of an erasure again")
-        .returns(200, ErasureResponses.ERASURE);
-  }
-
   private void collections() {
-    add("GET /v1/collections", "listCollections", "All collections")
-        .returns(200, CollectionResponses.LIST);
-    add(
-            "PUT /v1/collections/{collection}",
-            "createCollection",
-            "Make a collection; answers 200 if it exists with the fields that are named")
-        .takes(CollectionBody.TABLE)
-        .returns(201, CollectionResponses.CHANGED)
-        .returns(200, CollectionResponses.CHANGED);
-    add("GET /v1/collections/{collection}", "getCollection", "A collection and its shards")
-        .returns(200, CollectionResponses.DESCRIPTION);
-    add("PATCH /v1/collections/{collection}", "alterCollection", "Change what may change")
-        .takes(CollectionBody.CHANGES)
-        .returns(200, CollectionResponses.CHANGED);
-    add("DELETE /v1/collections/{collection}", "dropCollection", "Drop a collection")
-        .returns(200, CollectionResponses.DROPPED);
-    add("POST /v1/collections/swap", "swapCollections", "Exchange the names of two collections")
-        .about(
-            "All readers see the exchange at one moment, and writes that were sent before go"
-                + " to the collection that had the name then. The owners and aliases of the"
-                + " collections are exchanged, too.")
-        .takes(SwapBody.Parts.TABLE)
-        .returns(200, CollectionResponses.SWAPPED);
-    add("POST /v1/aliases", "changeAliases", "Set and remove aliases")
-        .about(
-            "After the answer no write through an alias reaches the collection that it has"
-                + " left. The permission is also needed on the name of each alias, and on the"
-                + " collection that it leaves.")
-        .takes(AliasBody.Parts.TABLE)
-        .returns(200, CollectionResponses.ALIASES_CHANGED);
-    add("GET /v1/aliases", "listAliases", "All aliases").returns(200, CollectionResponses.ALIASES);
-    add("POST .../compact", "compactCollection", "Remove old versions now")
-        .about(
-            "Starts to remove the versions that are older than the time-travel window from"
-                + " all replicas, one replica of a shard at a time. The server does this by itself"
-                + " when a third of a shard's versions are old. The description of the collection"
-                + " shows which replicas are being compacted.")
-        .returns(202, CollectionResponses.COMPACTING);
-    add("PUT .../shards/{shard}", "moveShard", "Move a shard to another data partition")
-        .about(
-            "A control process moves it there: the answer does not wait for that. The shard"
-                + " takes writes all the while, but for a moment in which they wait.")
-        .takes(ShardBody.Parts.TABLE)
-        .returns(200, CollectionResponses.MOVING);
     add("GET .../checksums", "checksums", "Checksums of all replicas at one timestamp")
         .about(
             "Waits until every replica has reached the stamp and reads every record of each,"
@@ -268,44 +202,6 @@ final class Operations {
                 + " answer with status 200.")
         .takes(AccessCheckBody.Parts.TABLE)
         .returns(200, CallerResponses.CHECK);
-    add("GET /v1/roles", "roles", "The predefined and the custom roles")
-        .returns(200, IdentityResponses.ROLES);
-    add("GET /v1/roles/{role}", "getRole", "A role").returns(200, IdentityResponses.ROLE);
-    add("PUT /v1/roles/{role}", "putRole", "Create or replace a custom role")
-        .takes(IdentityBody.Parts.ROLE)
-        .returns(200, IdentityResponses.ROLE_CHANGED);
-    add("DELETE /v1/roles/{role}", "deleteRole", "Delete a role that is not granted")
-        .returns(200, IdentityResponses.DELETED);
-    add("GET /v1/identities", "identities", "Users, subjects and groups")
-        .returns(200, IdentityResponses.IDENTITIES);
-    add("GET /v1/identities/{identity}", "getIdentity", "A user, subject or group")
-        .returns(200, IdentityResponses.IDENTITY);
-    add("PUT /v1/identities/{identity}", "putIdentity", "Create or change a user, subject or group")
-        .takes(IdentityBody.Parts.IDENTITY)
-        .returns(200, IdentityResponses.IDENTITY_CHANGED);
-    add(
-            "DELETE /v1/identities/{identity}",
-            "deleteIdentity",
-            "Delete an identity, with the keys that it owns")
-        .returns(200, IdentityResponses.DELETED);
-    add(
-            "PUT /v1/identities/{identity}/password",
-            "setPassword",
-            "Set a user's password, which ends the user's sessions")
-        .takes(IdentityBody.Parts.PASSWORD_CHANGE)
-        .returns(200, IdentityResponses.IDENTITY_CHANGED);
-    add("PUT /v1/groups/{group}/members/{member}", "addMember", "Add a member to a group")
-        .returns(200, IdentityResponses.IDENTITY_CHANGED);
-    add(
-            "DELETE /v1/groups/{group}/members/{member}",
-            "removeMember",
-            "Remove a member from a group")
-        .returns(200, IdentityResponses.IDENTITY_CHANGED);
-    add("GET /v1/access", "exportAccess", "Custom roles and identities as one document")
-        .returns(200, IdentityBody.Parts.DOCUMENT);
-    add("PUT /v1/access", "applyAccess", "Replace custom roles and identities by a document")
-        .takes(IdentityBody.Parts.DOCUMENT)
-        .returns(200, IdentityResponses.APPLIED);
   }
 
   private void journal() {
@@ -317,20 +213,6 @@ final class Operations {
         .returns(200, LineageResponses.TRACE);
     add("GET /v1/operations/{request_id}", "operation", "What a request did")
         .returns(200, LineageResponses.TRACE);
-    add(
-            "PUT /v1/journal",
-            "growJournal",
-            "Let there be so many data partitions; they never become fewer")
-        .takes(JournalBody.Parts.TABLE)
-        .returns(200, JournalResponses.GROWN);
-    add("GET /v1/journal", "journal", "The partitions of the journal")
-        .returns(200, JournalResponses.PARTITIONS);
-    add(
-            "PUT /v1/journal/{partition}",
-            "placePartition",
-            "Let a partition of the journal have its replicas in a pool of journal nodes")
-        .takes(PartitionBody.Parts.TABLE)
-        .returns(200, JournalResponses.PLACED);
     add("GET /v1/journal/{partition}/records", "records", "Records of a partition")
         .returns(200, JournalResponses.RECORDS);
     add(
@@ -354,39 +236,6 @@ final class Operations {
   }
 
   private void cluster() {
-    add("GET /v1/cluster", "cluster", "Nodes, clocks, replicas and lag")
-        .returns(200, ClusterResponses.CLUSTER);
-    add(
-            "PUT /v1/nodes/{node}/drain",
-            "drainNode",
-            "Let a node leave: what it has is made elsewhere, then taken from it")
-        .takes(DrainBody.Parts.TABLE)
-        .returns(200, ClusterResponses.DRAIN);
-    add("DELETE /v1/nodes/{node}/drain", "keepNode", "Let a node stay after all")
-        .returns(200, ClusterResponses.DRAIN);
-    add(
-            "POST /v1/snapshots",
-            "createSnapshot",
-            "Name a moment, which the archive then keeps; answers once it has the moment")
-        .takes(SnapshotBody.Parts.TABLE)
-        .returns(201, ArchiveResponses.SNAPSHOT);
-    add("GET /v1/snapshots", "snapshots", "The snapshots of the archive")
-        .returns(200, ArchiveResponses.SNAPSHOTS);
-    add("GET /v1/snapshots/{snapshot}", "snapshot", "One snapshot")
-        .returns(200, ArchiveResponses.SNAPSHOT);
-    add(
-            "DELETE /v1/snapshots/{snapshot}",
-            "deleteSnapshot",
-            "Delete a snapshot; its moment can be restored until it leaves the archive's"
-                + " window")
-        .returns(200, ArchiveResponses.SNAPSHOT_DELETED);
-    add("GET /v1/archive", "archive", "The archive of the journal")
-        .returns(200, ArchiveResponses.ARCHIVE);
-    add(
-            "POST /v1/archive/rekey",
-            "rekeyArchive",
-            "Encrypt all objects of the archive with its first key; waits up to 10 seconds")
-        .returns(200, ArchiveResponses.REKEY);
     add("GET /healthz", "healthz", "Whether the process lives")
         .returns(200, StatusResponses.HEALTH);
     add("GET /readyz", "readyz", "Whether the process is ready; the failing checks by name")
@@ -395,33 +244,18 @@ final class Operations {
     add("GET /openapi.json", "openapi", "The OpenAPI document").returns(200);
   }
 
-  private void credentials() {
-    add("POST /v1/keys", "createKey", "Make a key")
-        .takes(KeyBody.Parts.TABLE)
-        .returns(201, KeyResponses.NEW_KEY);
-    add("GET /v1/keys", "keys", "The keys in force").returns(200, KeyResponses.KEYS);
-    add("POST /v1/keys/{key}/rotate", "rotateKey", "Give a key a new secret")
-        .mayTake(KeyBody.Parts.ROTATE)
-        .returns(200, KeyResponses.NEW_KEY);
-    add("POST /v1/sessions", "login", "Log in with a password")
-        .takes(IdentityBody.Parts.LOGIN)
-        .returns(201, KeyResponses.NEW_TOKEN);
-    add("POST /v1/tokens", "createToken", "Make a short-lived token")
-        .mayTake(IdentityBody.Parts.TOKEN)
-        .returns(201, KeyResponses.NEW_TOKEN);
-    add("GET /v1/tokens", "tokens", "The caller's valid sessions and tokens")
-        .returns(200, KeyResponses.TOKENS);
-    add("POST /v1/codes", "createCode", "Make a code that signs a browser in once")
-        .returns(201, KeyResponses.NEW_CODE);
-    add("POST /v1/codes/redeem", "redeemCode", "Exchange a code for a token of 8 hours")
-        .takes(IdentityBody.Parts.CODE)
-        .returns(201, KeyResponses.NEW_TOKEN);
-    add("DELETE /v1/tokens/{id}", "revokeToken", "End a session or token")
-        .returns(200, KeyResponses.TOKEN_REVOKED);
-    add("PATCH /v1/keys/{key}", "changeKey", "Change the name, grants, expiry or owner of a key")
-        .takes(KeyBody.Parts.CHANGE)
-        .returns(200, KeyResponses.KEY_CHANGED);
-    add("DELETE /v1/keys/{key}", "revokeKey", "Revoke a key")
-        .returns(200, KeyResponses.KEY_REVOKED);
+  private void declared() {
+    for (var row : Administration.ALL) {
+      Operation one = add(row.route(), row.id(), row.summary());
+      one.description = row.description();
+      one.request = row.request();
+      one.needsBody = row.needsBody();
+      // An exported document is described by the table that reads it.
+      Object form =
+          row.endpoint() == Endpoint.EXPORT_ACCESS
+              ? IdentityBody.Parts.DOCUMENT
+              : row.work().table().get();
+      row.work().statuses().forEach(status -> one.returns(status, form));
+    }
   }
 }

@@ -10,7 +10,7 @@ import io.grpc.channelz.v1.GetServersRequest;
 import io.grpc.channelz.v1.GetServersResponse;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.BareServices;
-import io.vecraft.edge.call.Services;
+import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.CatalogDescription;
 import io.vecraft.proto.api.ListKeysRequest;
 import io.vecraft.proto.api.ListKeysResponse;

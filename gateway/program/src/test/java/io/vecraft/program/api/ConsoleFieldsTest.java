@@ -4,9 +4,9 @@ import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vecraft.edge.model.AllowedModels;
-import io.vecraft.edge.model.LocalModels;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.AllowedModels;
+import io.vecraft.inference.model.LocalModels;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
-import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
+import io.vecraft.inference.embedding.EmbeddingProvider.Embedded;
+import io.vecraft.inference.embedding.EmbeddingProvider.Purpose;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

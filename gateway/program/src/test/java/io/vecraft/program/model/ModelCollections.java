@@ -1,15 +1,14 @@
 package io.vecraft.program.model;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.edge.embedding.EmbeddingPolicy;
-import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
-import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
-import io.vecraft.edge.embedding.EmbeddingProviders;
-import io.vecraft.edge.embedding.EmbeddingProviders.Completed;
 import io.vecraft.edge.limits.Limits;
-import io.vecraft.edge.model.EmbeddingWork;
-import io.vecraft.edge.model.LocalModels;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.embedding.EmbeddingProvider.Embedded;
+import io.vecraft.inference.embedding.EmbeddingProvider.Purpose;
+import io.vecraft.inference.embedding.EmbeddingProviders;
+import io.vecraft.inference.embedding.EmbeddingProviders.Completed;
+import io.vecraft.inference.model.EmbeddingWork;
+import io.vecraft.inference.model.LocalModels;
+import io.vecraft.inference.model.ModelSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +25,7 @@ final class ModelCollections implements AutoCloseable {
     models = new LocalModels(sources, Optional.empty(), 1, environment);
     providers =
         new EmbeddingProviders(
-            EmbeddingPolicy.of(List.of(), Optional.empty(), Limits.defaults()), models);
+            Limits.defaults().embeddingPolicy(List.of(), Optional.empty()), models);
   }
 
   /** The further settings begin with a comma, and may have single quotation marks. */

@@ -3,9 +3,9 @@ package io.vecraft.program.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vecraft.coordinator.Warning;
-import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
-import io.vecraft.edge.embedding.EmbeddingProviders.Completed;
+import io.vecraft.common.error.Warning;
+import io.vecraft.inference.embedding.EmbeddingProvider.Purpose;
+import io.vecraft.inference.embedding.EmbeddingProviders.Completed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

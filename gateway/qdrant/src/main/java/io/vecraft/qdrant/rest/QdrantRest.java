@@ -1,9 +1,9 @@
 package io.vecraft.qdrant.rest;
 
 import io.vecraft.edge.Face;
-import io.vecraft.edge.call.Services;
 import io.vecraft.edge.rest.RestService;
 import io.vecraft.edge.rest.Route;
+import io.vecraft.edge.service.Services;
 import io.vecraft.qdrant.Qdrant;
 import java.util.ArrayList;
 

@@ -3,30 +3,29 @@ package io.vecraft.program.assembly;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.console.ConsoleFace;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.admin.JournalCollectionAdmin;
+import io.vecraft.coordinator.append.AuditPartition;
+import io.vecraft.coordinator.append.NodeLevels;
+import io.vecraft.coordinator.append.RequestIdGuard;
+import io.vecraft.coordinator.erasure.Eraser;
+import io.vecraft.coordinator.expiry.ExpirySweeper;
+import io.vecraft.coordinator.lineage.JournalLineage;
 import io.vecraft.coordinator.read.QueryProcessor;
-import io.vecraft.coordinator.write.AuditPartition;
-import io.vecraft.coordinator.write.Eraser;
-import io.vecraft.coordinator.write.ExpirySweeper;
-import io.vecraft.coordinator.write.JournalCollectionAdmin;
-import io.vecraft.coordinator.write.JournalLineage;
 import io.vecraft.coordinator.write.JournalWritePath;
-import io.vecraft.coordinator.write.NodeLevels;
-import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.AuditParts;
 import io.vecraft.edge.Face;
 import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.GrpcStart;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.KeyFile;
-import io.vecraft.edge.call.Health;
-import io.vecraft.edge.call.VectorFiller;
-import io.vecraft.edge.embedding.EmbeddingPolicy;
-import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.edge.text.VectorFiller;
+import io.vecraft.inference.embedding.EmbeddingProviders;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
@@ -145,7 +144,7 @@ public record GatewayAssembly(
 
   private static EmbeddingProviders embeddings(GatewaySettings settings) {
     return new EmbeddingProviders(
-        EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), settings.limits()),
+        settings.limits().embeddingPolicy(settings.embeddingUrls(), settings.embeddingKeys()),
         settings.models());
   }
 
@@ -196,8 +195,7 @@ public record GatewayAssembly(
             return empty;
           }
         };
-    var embeddings =
-        new EmbeddingProviders(EmbeddingPolicy.of(List.of(), Optional.empty(), limits));
+    var embeddings = new EmbeddingProviders(limits.embeddingPolicy(List.of(), Optional.empty()));
     return GatewayServer.startUnlogged(
         new GatewayConfig(
             "127.0.0.1",

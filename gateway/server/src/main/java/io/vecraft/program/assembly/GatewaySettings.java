@@ -3,7 +3,7 @@ package io.vecraft.program.assembly;
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limits;
-import io.vecraft.edge.model.LocalModels;
+import io.vecraft.inference.model.LocalModels;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.call.Cluster;
+import io.vecraft.edge.admin.Cluster;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

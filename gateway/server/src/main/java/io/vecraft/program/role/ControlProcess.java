@@ -3,7 +3,7 @@ package io.vecraft.program.role;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.control.Control;
-import io.vecraft.edge.call.Health;
+import io.vecraft.edge.admin.Health;
 import java.util.List;
 import java.util.Optional;
 

@@ -11,7 +11,7 @@ import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.server.Server;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.edge.ServerThreads;
-import io.vecraft.edge.call.Health;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.metrics.Metrics;
 import java.time.Duration;
 import java.util.List;

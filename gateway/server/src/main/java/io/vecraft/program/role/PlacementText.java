@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.control.Observation;
 import io.vecraft.control.plan.ObservedNode;
 import io.vecraft.control.plan.ReplicaChange;
-import io.vecraft.edge.call.Nodes;
+import io.vecraft.edge.admin.Nodes;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.journal.catalog.ShardSplits;

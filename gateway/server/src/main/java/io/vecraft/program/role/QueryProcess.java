@@ -7,7 +7,7 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.rpc.GrpcQueryService;
-import io.vecraft.edge.call.Health;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.client.FollowedCatalog;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.program.assembly.EngineConfigs;

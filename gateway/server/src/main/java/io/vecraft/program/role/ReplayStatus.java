@@ -2,7 +2,7 @@ package io.vecraft.program.role;
 
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
-import io.vecraft.edge.call.Health;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.catalog.ShardSplits;

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
-import io.vecraft.edge.call.Health;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.log.raft.RaftMember;

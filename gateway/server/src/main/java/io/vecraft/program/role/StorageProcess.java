@@ -5,7 +5,7 @@ import io.vecraft.common.Threads;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.SamplingClock;
-import io.vecraft.edge.call.Health;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.NodePool;

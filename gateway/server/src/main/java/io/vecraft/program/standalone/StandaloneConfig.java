@@ -3,7 +3,7 @@ package io.vecraft.program.standalone;
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limits;
-import io.vecraft.edge.model.LocalModels;
+import io.vecraft.inference.model.LocalModels;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.EngineLimit;

@@ -3,7 +3,7 @@ package io.vecraft.coordinator.read.rpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Warning;
+import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;

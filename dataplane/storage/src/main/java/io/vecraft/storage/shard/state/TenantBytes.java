@@ -73,7 +73,7 @@ public final class TenantBytes {
         bytes +=
             column.shape().kind() == VectorKind.DENSE
                 ? (long) column.shape().dimension() * Float.BYTES
-                : NamedVectors.valueBytes(column.read(row).orElseThrow());
+                : NamedVectors.valueBytes(column.read(row, Integer.MAX_VALUE).orElseThrow());
       }
     }
     return bytes;

@@ -1,7 +1,7 @@
 package io.vecraft.program.cli.arguments;
 
-import io.vecraft.edge.model.ModelException;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.ModelException;
+import io.vecraft.inference.model.ModelSource;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

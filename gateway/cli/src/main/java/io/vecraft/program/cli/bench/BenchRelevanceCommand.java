@@ -2,7 +2,7 @@ package io.vecraft.program.cli.bench;
 
 import io.vecraft.bench.Harness;
 import io.vecraft.bench.python.Relevance;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.failure.UsageException;

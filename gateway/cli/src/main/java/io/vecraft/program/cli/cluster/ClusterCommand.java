@@ -1,7 +1,7 @@
 package io.vecraft.program.cli.cluster;
 
 import io.vecraft.common.net.FreePorts;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.arguments.QdrantOptions;

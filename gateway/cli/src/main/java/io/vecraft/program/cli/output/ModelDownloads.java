@@ -1,8 +1,8 @@
 package io.vecraft.program.cli.output;
 
-import io.vecraft.edge.model.DownloadProgress;
-import io.vecraft.edge.model.LocalModels;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.DownloadProgress;
+import io.vecraft.inference.model.LocalModels;
+import io.vecraft.inference.model.ModelSource;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

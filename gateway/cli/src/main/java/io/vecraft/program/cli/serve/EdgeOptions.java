@@ -1,8 +1,8 @@
 package io.vecraft.program.cli.serve;
 
-import io.vecraft.edge.model.AllowedModels;
-import io.vecraft.edge.model.LocalModels;
-import io.vecraft.edge.model.ModelSource;
+import io.vecraft.inference.model.AllowedModels;
+import io.vecraft.inference.model.LocalModels;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.arguments.QdrantOptions;
 import io.vecraft.program.cli.output.ModelDownloads;

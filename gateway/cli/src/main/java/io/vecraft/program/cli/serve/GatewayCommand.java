@@ -1,6 +1,6 @@
 package io.vecraft.program.cli.serve;
 
-import io.vecraft.edge.model.LocalModels;
+import io.vecraft.inference.model.LocalModels;
 import io.vecraft.program.assembly.GatewaySettings;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;

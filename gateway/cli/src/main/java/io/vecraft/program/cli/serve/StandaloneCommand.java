@@ -2,7 +2,7 @@ package io.vecraft.program.cli.serve;
 
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
-import io.vecraft.edge.model.AllowedModels;
+import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.journal.archive.store.ArchiveKeys;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;

@@ -1,7 +1,7 @@
 package io.vecraft.program.cli.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vecraft.coordinator.write.Eraser;
+import io.vecraft.coordinator.erasure.Eraser;
 import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.program.cli.undo.UndoRequest.Write;

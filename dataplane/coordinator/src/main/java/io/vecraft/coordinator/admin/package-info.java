@@ -1,0 +1,5 @@
+/** Changes of collections, aliases, access and the cluster. */
+@NullMarked
+package io.vecraft.coordinator.admin;
+
+import org.jspecify.annotations.NullMarked;

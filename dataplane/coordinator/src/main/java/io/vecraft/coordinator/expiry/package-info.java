@@ -1,0 +1,5 @@
+/** Deletes the records whose time has passed. */
+@NullMarked
+package io.vecraft.coordinator.expiry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package io.vecraft.edge.grpc;
+
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.operation.Administration;
+import io.vecraft.edge.operation.Arguments;
+import io.vecraft.edge.operation.Operation;
+import io.vecraft.edge.response.Written;
+import io.vecraft.edge.service.Services;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/** Serves the declared operations over gRPC. */
+record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
+  /** The service with its declared methods, beside those that it implements by hand. */
+  BindableService addedTo(BindableService service) {
+    ServerServiceDefinition own = service.bindService();
+    var all = ServerServiceDefinition.builder(own.getServiceDescriptor());
+    own.getMethods().forEach(method -> all.addMethod(bound(method)));
+    return all::build;
+  }
+
+  private <Q, A> ServerMethodDefinition<Q, A> bound(ServerMethodDefinition<Q, A> method) {
+    MethodDescriptor<Q, A> descriptor = method.getMethodDescriptor();
+    return Administration.ALL.stream()
+        .filter(
+            operation -> operation.grpcMethod().equals(Optional.of(descriptor.getFullMethodName())))
+        .findFirst()
+        .map(operation ->
+            method.withServerCallHandler(
+                ServerCalls.asyncUnaryCall(
+                    (request, out) -> serve(operation, descriptor, (Message) request, out))))
+        .orElse(method);
+  }
+
+  private <A> void serve(
+      Operation operation, MethodDescriptor<?, A> method, Message request, StreamObserver<A> out) {
+    var response = (MethodDescriptor.PrototypeMarshaller<A>) method.getResponseMarshaller();
+    Message empty = (Message) Objects.requireNonNull(response.getMessagePrototype());
+    Function<GrpcCall, A> work =
+        call ->
+            response
+                .getMessageClass()
+                .cast(answer(operation.work(), call, request, empty.newBuilderForType()));
+    if (operation.route().startsWith("GET ")) {
+      runner.read(out, work);
+    } else {
+      runner.write(out, work);
+    }
+  }
+
+  private <T> Message answer(
+      Operation.Work<T> work, GrpcCall call, Message request, Message.Builder response) {
+    T result = work.run().apply(new Request(call.call(), request, convert, services));
+    if (result instanceof Written<?> written) {
+      call.token(written.sessionToken());
+    }
+    // Where REST only repeats a name, a message has the id of the request, or nothing.
+    if (result instanceof String) {
+      Optional.ofNullable(response.getDescriptorForType().findFieldByName("request_id"))
+          .ifPresent(field -> response.setField(field, call.call().requestId()));
+      return response.build();
+    }
+    return ResponseMessages.fill(response, work.table().get(), result).build();
+  }
+
+  private record Request(Call call, Message fields, Convert convert, Services services)
+      implements Arguments {
+    private Optional<Object> value(String name) {
+      return Optional.ofNullable(fields.getDescriptorForType().findFieldByName(name))
+          .map(fields::getField);
+    }
+
+    @Override
+    public String path(int position, String field, BinaryOperator<String> check) {
+      return check.apply((String) value(field).orElseThrow(), field);
+    }
+
+    @Override
+    public Optional<String> text(String name) {
+      return Convert.given((String) value(name).orElseThrow());
+    }
+
+    @Override
+    public boolean flag(String name) {
+      return (boolean) value(name).orElse(false);
+    }
+
+    @Override
+    public int limit() {
+      return convert.limit((int) value("limit").orElseThrow());
+    }
+
+    @Override
+    public <M extends Message, T> T body(
+        BiFunction<Bodies, byte[], T> json, Class<M> type, BiFunction<M, Checks, T> message) {
+      return message.apply(type.cast(fields), services.checks());
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Sentence models that run inside the gateway: their files, their runtime and their threads. */
-@NullMarked
-package io.vecraft.edge.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package io.vecraft.edge.operation;
+
+import com.google.protobuf.Message;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.response.Written;
+import io.vecraft.edge.service.Services;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+
+/** The request of an {@link Operation}, in whichever protocol it came. For one thread. */
+public interface Arguments {
+  Call call();
+
+  Services services();
+
+  /** A segment of the path, which is this field of a message. */
+  default String path(int position, String field) {
+    return path(position, field, (value, _) -> value);
+  }
+
+  /**
+   * @param check gets the value, and its name in the request
+   */
+  String path(int position, String field, BinaryOperator<String> check);
+
+  /** A query parameter, or the field of that name. */
+  Optional<String> text(String name);
+
+  boolean flag(String name);
+
+  int limit();
+
+  /** Reads the body of an operation that only REST has. */
+  default <T> T body(BiFunction<Bodies, byte[], T> json) {
+    return body(
+        json,
+        Message.class,
+        (_, _) -> {
+          throw new IllegalStateException("the operation has no message");
+        });
+  }
+
+  <M extends Message, T> T body(
+      BiFunction<Bodies, byte[], T> json, Class<M> type, BiFunction<M, Checks, T> message);
+
+  /** The result of a write, whose session continues at its stamp. */
+  default <T> Written<T> written(T value, long stamp) {
+    return new Written<>(
+        value, call(), stamp, services().tokens().encode(Math.max(stamp, call().sessionStamp())));
+  }
+}

@@ -1,0 +1,133 @@
+package io.vecraft.edge.operation;
+
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.body.Table;
+import io.vecraft.edge.response.ResponseTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * One operation: its route, its documentation, the tables of its bodies and its work. Its row in
+ * the table of access has the permission and the gRPC method. Tables are built at their first use,
+ * which keeps the start short. It does not change once it is declared.
+ */
+public final class Operation {
+  private final String route;
+  private final String id;
+  private final String summary;
+  private final Endpoint endpoint;
+  private Optional<String> grpcMethod;
+  private Optional<String> description = Optional.empty();
+  private List<String> query = List.of();
+  private Optional<Supplier<Table<?>>> request = Optional.empty();
+  private boolean needsBody;
+  private Optional<Work<?>> work = Optional.empty();
+
+  /**
+   * @param statuses of HTTP, of which {@code status} chooses one
+   */
+  public record Work<T>(
+      List<Integer> statuses,
+      ToIntFunction<T> status,
+      Supplier<ResponseTable<T>> table,
+      Function<Arguments, T> run) {}
+
+  /**
+   * @param route the method and the path
+   */
+  Operation(String route, Endpoint endpoint, String id, String summary) {
+    this.route = route;
+    this.endpoint = endpoint;
+    this.id = id;
+    this.summary = summary;
+    this.grpcMethod = endpoint.grpcMethods().stream().findFirst();
+  }
+
+  Operation about(String text) {
+    description = Optional.of(text);
+    return this;
+  }
+
+  /** Chooses another of the endpoint's gRPC methods than the first. */
+  Operation asMethod(String name) {
+    grpcMethod =
+        Optional.of(
+            endpoint.grpcMethods().stream()
+                .filter(full -> full.endsWith("/" + name))
+                .findFirst()
+                .orElseThrow());
+    return this;
+  }
+
+  Operation onlyRest() {
+    grpcMethod = Optional.empty();
+    return this;
+  }
+
+  Operation knows(String... parameters) {
+    query = List.of(parameters);
+    return this;
+  }
+
+  Operation takes(Supplier<Table<?>> body) {
+    needsBody = true;
+    return mayTake(body);
+  }
+
+  Operation mayTake(Supplier<Table<?>> body) {
+    request = Optional.of(body);
+    return this;
+  }
+
+  <T> Operation returns(int status, Supplier<ResponseTable<T>> table, Function<Arguments, T> run) {
+    return does(new Work<>(List.of(status), _ -> status, table, run));
+  }
+
+  Operation does(Work<?> given) {
+    work = Optional.of(given);
+    return this;
+  }
+
+  public String route() {
+    return route;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  public String summary() {
+    return summary;
+  }
+
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  public Optional<String> grpcMethod() {
+    return grpcMethod;
+  }
+
+  public Optional<String> description() {
+    return description;
+  }
+
+  public List<String> query() {
+    return query;
+  }
+
+  public Optional<Table<?>> request() {
+    return request.map(Supplier::get);
+  }
+
+  public boolean needsBody() {
+    return needsBody;
+  }
+
+  public Work<?> work() {
+    return work.orElseThrow();
+  }
+}

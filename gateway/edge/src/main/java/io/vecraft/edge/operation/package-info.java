@@ -1,0 +1,5 @@
+/** The administrative operations, each declared once for REST, gRPC and the OpenAPI document. */
+@NullMarked
+package io.vecraft.edge.operation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package io.vecraft.edge.rest;
+
+import com.google.protobuf.Message;
+import com.linecorp.armeria.common.HttpMethod;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.HeaderNames;
+import io.vecraft.edge.operation.Arguments;
+import io.vecraft.edge.operation.Operation;
+import io.vecraft.edge.response.Written;
+import io.vecraft.edge.service.Services;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/** Serves the declared operations over REST. */
+final class DeclaredRoutes {
+  private DeclaredRoutes() {}
+
+  static Route of(Operation operation, Services services, Bodies bodies) {
+    String[] route = operation.route().split(" ", 2);
+    List<String> names =
+        Stream.of(route[1].split("/", -1))
+            .filter(part -> part.startsWith("{"))
+            .map(part -> part.substring(1, part.length() - 1))
+            .toList();
+    return Route.of(
+        HttpMethod.valueOf(route[0]),
+        route[1],
+        operation.endpoint(),
+        (x, json) -> answer(operation.work(), new Request(x, names, json, bodies, services)),
+        operation.query().toArray(String[]::new));
+  }
+
+  private static <T> Answer answer(Operation.Work<T> work, Request request) {
+    T result = work.run().apply(request);
+    Answer answer = Answer.json(work.status().applyAsInt(result), work.table().get(), result);
+    return result instanceof Written<?> written
+        ? answer.header(HeaderNames.SESSION_TOKEN, written.sessionToken())
+        : answer;
+  }
+
+  private record Request(
+      Exchange exchange, List<String> names, byte[] bytes, Bodies bodies, Services services)
+      implements Arguments {
+    @Override
+    public Call call() {
+      return exchange.call();
+    }
+
+    @Override
+    public String path(int position, String field, BinaryOperator<String> check) {
+      return check.apply(exchange.parameter(position), names.get(position));
+    }
+
+    @Override
+    public Optional<String> text(String name) {
+      return exchange.queryText(name);
+    }
+
+    @Override
+    public boolean flag(String name) {
+      return exchange.queryFlag(name);
+    }
+
+    @Override
+    public int limit() {
+      return exchange.limit(services.checks());
+    }
+
+    @Override
+    public <M extends Message, T> T body(
+        BiFunction<Bodies, byte[], T> json, Class<M> type, BiFunction<M, Checks, T> message) {
+      return json.apply(bodies, bytes);
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.vecraft.inference.model;
+
+import ai.onnxruntime.NodeInfo;
+import ai.onnxruntime.OnnxTensor;
+import ai.onnxruntime.OrtEnvironment;
+import ai.onnxruntime.OrtException;
+import ai.onnxruntime.OrtLoggingLevel;
+import ai.onnxruntime.OrtSession;
+import ai.onnxruntime.TensorInfo;
+import java.nio.FloatBuffer;
+import java.nio.LongBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The network of a model in ONNX Runtime. A run uses the calling thread alone: batches in parallel
+ * keep the cores busier than the parts of one batch do. Safe for many threads.
+ */
+final class OnnxGraph implements AutoCloseable {
+  private static final String SENTENCES = "sentence_embedding";
+  private static final String IDS = "input_ids";
+  private static final String MASK = "attention_mask";
+  private static final String POSITIONS = "position_ids";
+  private static final String TYPES = "token_type_ids";
+  private static final String LOGITS = "logits";
+  private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, TYPES);
+
+  private final OrtEnvironment environment =
+      OrtEnvironment.getEnvironment(OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL, "vecraft");
+  private final OrtSession session;
+  private final Optional<String> tokenOutput;
+  private final Set<String> outputs;
+  private final boolean scoresPairs;
+
+  OnnxGraph(Path file) {
+    try (var options = new OrtSession.SessionOptions()) {
+      options.setIntraOpNumThreads(1);
+      // A plan of the memory is kept for each shape of the input, and texts have all lengths.
+      options.setMemoryPatternOptimization(false);
+      session = environment.createSession(file.toString(), options);
+      tokenOutput =
+          session.getOutputInfo().values().stream()
+              .filter(
+                  output -> output.getInfo() instanceof TensorInfo t && t.getShape().length == 3)
+              .map(NodeInfo::getName)
+              .filter(name -> !name.equals(LOGITS))
+              .findFirst();
+      NodeInfo logits = session.getOutputInfo().get(LOGITS);
+      scoresPairs =
+          logits != null && logits.getInfo() instanceof TensorInfo t && t.getShape().length <= 2;
+    } catch (OrtException e) {
+      throw new ModelException(file + " is not an ONNX model that can run: " + e.getMessage());
+    }
+    Set<String> inputs = session.getInputNames();
+    outputs = session.getOutputNames();
+    if (!INPUTS.containsAll(inputs)
+        || !inputs.containsAll(Set.of(IDS, MASK))
+        || !(supports(Pooling.MEAN) || supports(Pooling.MODEL) || scoresPairs)) {
+      close();
+      throw new ModelException(
+          "%s is not a model that embeds texts or reranks them: its inputs are %s, its outputs %s"
+              .formatted(file, inputs, outputs));
+    }
+  }
+
+  boolean supports(Pooling pooling) {
+    return pooling == Pooling.MODEL ? outputs.contains(SENTENCES) : tokenOutput.isPresent();
+  }
+
+  /**
+   * One vector for each sequence of tokens.
+   *
+   * @param skipped how many of the first tokens the mean and the maximum leave out
+   */
+  float[][] run(List<long[]> texts, Pooling pooling, int skipped) {
+    int width = Math.max(1, texts.stream().mapToInt(ids -> ids.length).max().orElse(0));
+    String output = pooling == Pooling.MODEL ? SENTENCES : tokenOutput.orElseThrow();
+    Map<String, OnnxTensor> inputs = new HashMap<>();
+    try {
+      for (String name : session.getInputNames()) {
+        LongBuffer values = LongBuffer.wrap(input(name, texts, width));
+        inputs.put(
+            name, OnnxTensor.createTensor(environment, values, new long[] {texts.size(), width}));
+      }
+      try (OrtSession.Result result = session.run(inputs, Set.of(output))) {
+        OnnxTensor tensor = (OnnxTensor) result.get(0);
+        long[] shape = tensor.getInfo().getShape();
+        int dimension = (int) shape[shape.length - 1];
+        FloatBuffer rows = tensor.getFloatBuffer();
+        int each = rows.remaining() / texts.size();
+        float[][] vectors = new float[texts.size()][];
+        for (int i = 0; i < vectors.length; i++) {
+          int tokens = Math.max(1, texts.get(i).length);
+          int first = pooling.joinsTokens() ? Math.min(skipped, tokens - 1) : 0;
+          vectors[i] = pooling.apply(rows, i * each + first * dimension, tokens - first, dimension);
+        }
+        return vectors;
+      }
+    } catch (OrtException e) {
+      throw new ModelException("ONNX Runtime failed: " + e.getMessage());
+    } finally {
+      inputs.values().forEach(OnnxTensor::close);
+    }
+  }
+
+  /** The logit of a cross-encoder. */
+  float logit(Tokenizer.Pair pair) {
+    if (!scoresPairs) {
+      throw new ModelException("it is no cross-encoder: its outputs are " + outputs);
+    }
+    int width = pair.ids().length;
+    Map<String, OnnxTensor> inputs = new HashMap<>();
+    try {
+      for (String name : session.getInputNames()) {
+        long[] values = name.equals(TYPES) ? pair.types() : input(name, List.of(pair.ids()), width);
+        inputs.put(name, OnnxTensor.createTensor(environment, new long[][] {values}));
+      }
+      try (OrtSession.Result result = session.run(inputs, Set.of(LOGITS))) {
+        FloatBuffer logits = ((OnnxTensor) result.get(0)).getFloatBuffer();
+        if (logits.remaining() != 1) {
+          throw new ModelException(
+              "it has %d labels, and a reranker has one".formatted(logits.remaining()));
+        }
+        return logits.get();
+      }
+    } catch (OrtException e) {
+      throw new ModelException("ONNX Runtime failed: " + e.getMessage());
+    } finally {
+      inputs.values().forEach(OnnxTensor::close);
+    }
+  }
+
+  /** Padding is 0 in every input; the mask hides it, whichever token that is. */
+  private static long[] input(String name, List<long[]> texts, int width) {
+    long[] values = new long[texts.size() * width];
+    for (int row = 0; row < texts.size(); row++) {
+      long[] ids = texts.get(row);
+      for (int i = 0; i < ids.length; i++) {
+        values[row * width + i] =
+            switch (name) {
+              case IDS -> ids[i];
+              case MASK -> 1;
+              case POSITIONS -> i;
+              default -> 0;
+            };
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public void close() {
+    try {
+      session.close();
+    } catch (OrtException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
