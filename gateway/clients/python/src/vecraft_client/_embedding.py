@@ -6,10 +6,14 @@ import os
 from collections.abc import Mapping
 from typing import Any, TypeAlias
 
-#: A local model by its name or folder, ``"hashing"``, or the settings of a provider.
+#: ``"english"``, ``"multilingual"``, a local model by its name or folder, ``"hashing"``, or the
+#: settings of a provider.
 Embedding: TypeAlias = str | os.PathLike[str] | Mapping[str, Any]
 #: Whether texts are embedded in passages, or their settings.
 Passages: TypeAlias = bool | Mapping[str, Any]
+
+#: The server chooses a model for each.
+_CHOSEN = ("english", "multilingual")
 
 
 def gets_passages(embedding: Embedding | None) -> bool:
@@ -24,8 +28,10 @@ def gets_passages(embedding: Embedding | None) -> bool:
 
 def settings_of(embedding: Embedding | None) -> Mapping[str, Any] | None:
     """The embedding as the server takes it."""
-    if isinstance(embedding, str) and (
-        embedding == "hashing" or not ("/" in embedding or os.path.isdir(embedding))
+    if (
+        isinstance(embedding, str)
+        and embedding not in _CHOSEN
+        and (embedding == "hashing" or not ("/" in embedding or os.path.isdir(embedding)))
     ):
         return {"provider": embedding}
     if isinstance(embedding, str | os.PathLike):
@@ -45,6 +51,8 @@ def reranker_of(reranker: Embedding) -> Any:
 
 def model_name(model: str | os.PathLike[str]) -> str:
     """A server knows the model in a folder by its absolute path."""
+    if model in _CHOSEN and not os.path.exists(os.path.join(model, "tokenizer.json")):
+        return str(model)
     if (
         isinstance(model, str)
         and not model.startswith(("/", ".", "~"))

@@ -130,6 +130,9 @@ public record CheckedFilter(
 
     @Override
     public String storedVector(String name) {
+      if (Embedding.pendingColumn(name).isPresent()) {
+        return name;
+      }
       if (!name.isEmpty() && !Embedding.storedVectors(definition).containsKey(name)) {
         throw new FilterException(
             "collection %s has no vector named \"%s\"; its named vectors are %s"

@@ -20,6 +20,7 @@ Hits = list[tuple[int, str]]
 NAME = "notes"
 # zvec takes at most 1,024 records a call, and Chroma some 5,000.
 BATCH = 1_000
+CANDIDATES = 100
 
 
 class Database:
@@ -155,9 +156,9 @@ class QdrantEdge(Database):
     def search_texts(self, words: str, vector: Vectors | None) -> Hits:
         qdrant, query, sources = self.package, self.by_words(words), None
         if vector is not None:
-            # It has no defaults for these. K candidates of each source are the least work.
+            # It has no defaults for these. The candidates are those of Vecraft.
             nearest = qdrant.Query.Nearest(vector.tolist(), using="v")
-            sources = [qdrant.Prefetch(K, query=source) for source in (query, nearest)]
+            sources = [qdrant.Prefetch(CANDIDATES, query=source) for source in (query, nearest)]
             query = qdrant.Fusion.Rrf(60)
         request = qdrant.QueryRequest(K, query=query, prefetches=sources, with_payload=True)
         return [(point.id, point.payload["text"]) for point in self.shard.query(request)]
@@ -169,8 +170,11 @@ class QdrantEdge(Database):
 class QdrantEdgeSparse(QdrantEdge):
     """It ranks texts by BM25 as sparse vectors that its own model makes."""
 
+    def __init__(self, package: Any, folder: str) -> None:
+        super().__init__(package, folder)
+        self.model = package.Bm25()
+
     def create_for_texts(self, dense: dict[str, Any]) -> Any:
-        self.model = self.package.Bm25()
         sparse = self.package.EdgeSparseVectorParams(modifier=self.package.Modifier.Idf)
         return self.create(dense, {"words": sparse})
 
@@ -193,7 +197,12 @@ class Chroma(Database):
         self.notes = self.client.create_collection(NAME, metadata={"hnsw:space": "cosine"})
         for start in range(0, len(base), BATCH):
             rows = base[start : start + BATCH]
-            self.notes.add(ids=[str(start + i) for i in range(len(rows))], embeddings=rows)
+            ids = [str(start + i) for i in range(len(rows))]
+            self.notes.add(ids, rows, documents=texts and texts[start : start + BATCH])
+
+    def search_texts(self, words: str, vector: Vectors | None) -> Hits:
+        found = self.notes.query(query_embeddings=[vector], n_results=K)
+        return list(zip(map(int, found["ids"][0]), found["documents"][0], strict=True))
 
     def open(self) -> None:
         self.notes = self.client.get_collection(NAME)

@@ -90,7 +90,9 @@ final class PageHits {
     }
     this.collection = collection;
     this.passages =
-        request.hasPassages() || TextFields.showsPassages(collection)
+        request.hasPassages()
+                || TextFields.showsPassages(
+                    collection, request.getInclude().getMetadata() && fields.isEmpty())
             ? HitPassages.of(request, texts(), collection, place.at("passages"), tree)
             : Optional.empty();
   }

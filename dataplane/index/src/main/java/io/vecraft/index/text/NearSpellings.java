@@ -1,6 +1,7 @@
 package io.vecraft.index.text;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,13 +40,12 @@ public final class NearSpellings {
    */
   public static List<Near> of(
       String word, long enough, List<IndexedField> fields, TextView view, VisibleRows visible) {
-    var automata = new LevenshteinAutomata(word, /* withTranspositions= */ true);
+
     int editsMax = word.codePointCount(0, word.length()) >= TWO_EDITS_FROM_LETTERS ? 2 : 1;
     Map<String, Near> found = new TreeMap<>();
     for (int edits = 1; edits <= editsMax; edits++) {
-      visible.spend().accept(AUTOMATON * edits * edits);
-      var near = new CompiledAutomaton(automata.toAutomaton(edits), true, false);
-      Map<String, Long> counts = TextView.unchecked(() -> count(near, fields, view, visible));
+      int most = edits;
+      Map<String, Long> counts = TextView.unchecked(() -> count(word, most, fields, view, visible));
       for (Map.Entry<String, Long> count : counts.entrySet()) {
         if (count.getValue() > 0 && !count.getKey().equals(word)) {
           found.putIfAbsent(count.getKey(), new Near(count.getKey(), edits, count.getValue()));
@@ -59,26 +59,73 @@ public final class NearSpellings {
   }
 
   private static Map<String, Long> count(
-      CompiledAutomaton near, List<IndexedField> fields, TextView view, VisibleRows visible)
+      String word, int edits, List<IndexedField> fields, TextView view, VisibleRows visible)
       throws IOException {
-    Map<String, Long> counts = new TreeMap<>();
+    Map<String, Long> counts = new HashMap<>();
+    int[] letters = word.codePoints().toArray();
+    CompiledAutomaton automaton = null;
     for (LeafReaderContext leaf : view.leaves()) {
       for (IndexedField field : fields) {
-        Terms spellings = leaf.reader().terms(view.names(field).spellings());
-        // The automaton visits each spelling once at most.
-        visible.spend().accept(spellings == null ? 0 : spellings.size());
-        TermsEnum dictionary = spellings == null ? TermsEnum.EMPTY : near.getTermsEnum(spellings);
-        for (BytesRef term = dictionary.next(); term != null; term = dictionary.next()) {
-          String spelling = term.utf8ToString();
-          if (QueryWords.hasOnlyLetters(spelling)) {
-            visible.spendOn(dictionary);
-            WantedRows rows = visible.candidates(visible.open(dictionary, null), leaf);
-            counts.merge(spelling, count(rows, view.bound(leaf), visible.test()), Long::sum);
+        String name = view.names(field).spellings();
+        Terms spellings = Terms.getTerms(leaf.reader(), name);
+        long size = spellings.size();
+        if (size > SpellingTable.WORDS_MAX) {
+          // The automaton visits each spelling once at most.
+          visible.spend().accept(size + AUTOMATON * edits * edits);
+          if (automaton == null) {
+            automaton =
+                new CompiledAutomaton(
+                    new LevenshteinAutomata(word, /* withTranspositions= */ true)
+                        .toAutomaton(edits),
+                    true,
+                    false);
+          }
+          for (TermsEnum near = automaton.getTermsEnum(spellings); near.next() != null; ) {
+            add(near, leaf, view, visible, counts);
+          }
+        } else if (size > 0) {
+          visible.spend().accept(size / 4);
+          TermsEnum dictionary = null;
+          for (String near :
+              view.cache()
+                  .spellings(
+                      leaf.reader(), name, () -> visible.spend().accept(VisibleRows.OPENING * size))
+                  .near(letters, edits)) {
+            dictionary = dictionary == null ? spellings.iterator() : dictionary;
+            if (dictionary.seekExact(new BytesRef(near))) {
+              add(dictionary, leaf, view, visible, counts);
+            }
           }
         }
       }
     }
     return counts;
+  }
+
+  private static void add(
+      TermsEnum dictionary,
+      LeafReaderContext leaf,
+      TextView view,
+      VisibleRows visible,
+      Map<String, Long> counts)
+      throws IOException {
+    String spelling = dictionary.term().utf8ToString();
+    if (QueryWords.hasOnlyLetters(spelling)) {
+      visible.spendOn(dictionary);
+      boolean allCount =
+          visible.test().equals(VisibleRows.EVERY)
+              && visible.among().isEmpty()
+              && view.bound(leaf) == leaf.reader().maxDoc();
+      counts.merge(
+          spelling,
+          allCount
+              ? dictionary.docFreq()
+              : count(
+                  visible.candidates(visible.open(dictionary, null), leaf),
+                  view.bound(leaf),
+                  visible.test()),
+          Long::sum);
+    }
   }
 
   private static long count(WantedRows rows, int bound, IntPredicate visible) throws IOException {

@@ -55,7 +55,7 @@ final class Segments implements AutoCloseable {
   private final TextDirectory directory;
   private final IndexWriter writer;
   private final Merges merges;
-  private final Norms.Cache norms = new Norms.Cache();
+  private final SegmentCache cache = new SegmentCache();
   private final RowDocuments documents;
   private volatile DirectoryReader reader;
   private int size;
@@ -172,7 +172,7 @@ final class Segments implements AutoCloseable {
     while (true) {
       DirectoryReader now = reader;
       if (now.maxDoc() >= end && now.tryIncRef()) {
-        return new TextView(fields, now, norms, end);
+        return new TextView(fields, now, cache, end);
       }
       if (now == reader) {
         return null;

@@ -34,13 +34,13 @@ public final class TextView implements AutoCloseable {
 
   private final List<IndexedField> fields;
   private final DirectoryReader reader;
-  private final Norms.Cache norms;
+  private final SegmentCache cache;
   private final int end;
 
-  TextView(List<IndexedField> fields, DirectoryReader reader, Norms.Cache norms, int end) {
+  TextView(List<IndexedField> fields, DirectoryReader reader, SegmentCache cache, int end) {
     this.fields = fields;
     this.reader = reader;
-    this.norms = norms;
+    this.cache = cache;
     this.end = end;
   }
 
@@ -121,7 +121,11 @@ public final class TextView implements AutoCloseable {
   }
 
   Norms norms(LeafReaderContext leaf, FieldNames names) {
-    return norms.of(leaf.reader(), names.terms());
+    return cache.norms(leaf.reader(), names.terms());
+  }
+
+  SegmentCache cache() {
+    return cache;
   }
 
   int end() {

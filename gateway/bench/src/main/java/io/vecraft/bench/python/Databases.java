@@ -91,6 +91,12 @@ final class Databases {
     }
   }
 
+  void installFileReaders() throws IOException {
+    if (Files.isDirectory(SOURCES)) {
+      python.install("-e", SOURCES + "[files]");
+    }
+  }
+
   static boolean available() {
     return Files.isDirectory(SOURCES) || Files.exists(HOME.resolveSibling("__init__.py"));
   }

@@ -254,7 +254,10 @@ final class CollectionCommand implements Runnable {
     ObjectNode embedding;
     if (!text.startsWith("{")) {
       embedding = RestClient.object().put("provider", text);
-      if (!text.equals("hashing") && (text.contains("/") || Files.isDirectory(Path.of(text)))) {
+      if (!text.equals("hashing")
+          && (text.contains("/")
+              || ModelSource.chosenFor(text).isPresent()
+              || Files.isDirectory(Path.of(text)))) {
         embedding.put("provider", "onnx").put("model", ModelSource.parse(text).text());
       }
     } else {

@@ -24,6 +24,7 @@ import io.vecraft.inference.embedding.EmbeddingProvider;
 import io.vecraft.inference.embedding.EmbeddingProviders;
 import io.vecraft.inference.embedding.PassageSettings;
 import io.vecraft.inference.model.EmbeddingWork;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -242,7 +243,11 @@ public final class EmbeddingChanges {
     return EmbeddingRules.settings(asked)
         .propertyStream()
         .allMatch(one ->
-            one.getKey().equals(PASSAGES) || one.getValue().equals(settings.get(one.getKey())));
+            one.getKey().equals(PASSAGES)
+                || ModelSource.chosenFor(one.getValue().asText())
+                    .filter(source -> source.name().equals(settings.path(one.getKey()).asText()))
+                    .isPresent()
+                || one.getValue().equals(settings.get(one.getKey())));
   }
 
   /** A caller who may read only a part of the records is shown no shards, and no progress. */

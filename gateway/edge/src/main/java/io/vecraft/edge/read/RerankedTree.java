@@ -63,7 +63,10 @@ final class RerankedTree {
         collection.getTextFieldsCount() == 0
             ? List.of(TextFields.DEFAULT)
             : collection.getTextFieldsMap().keySet().stream().sorted().toList();
-    this.hasPassages = TextFields.showsPassages(collection) && !asked.hasByPassage();
+    this.hasPassages =
+        TextFields.showsPassages(
+                collection, asked.getInclude().getMetadata() && asked.getFieldsCount() == 0)
+            && !asked.hasByPassage();
     if (!collection.hasReranker()) {
       throw invalid("the collection has no reranker; add one to its definition");
     }

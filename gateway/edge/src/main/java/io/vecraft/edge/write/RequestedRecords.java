@@ -99,7 +99,11 @@ final class RequestedRecords {
       Call call, RecordParams record, CollectionDefinition definition) {
     if (record.text().isEmpty()) {
       Optional<String> kept =
-          embeds(definition, record) && (record.vectors().isEmpty() || record.embedLater())
+          embeds(definition, record)
+                  && record
+                      .vectors()
+                      .map(named -> record.embedLater() && !named.isEmpty())
+                      .orElse(true)
               ? StoredTexts.textIn(record.metadata())
               : Optional.empty();
       if (kept.isPresent()) {

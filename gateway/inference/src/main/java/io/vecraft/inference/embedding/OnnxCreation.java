@@ -10,6 +10,7 @@ import io.vecraft.inference.model.LocalModels;
 import io.vecraft.inference.model.ModelConfig;
 import io.vecraft.inference.model.ModelOptions;
 import io.vecraft.inference.model.Pooling;
+import io.vecraft.inference.model.Precision;
 import io.vecraft.inference.model.SentenceModel;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ final class OnnxCreation {
 
   OnnxCreation(ObjectNode asked, LocalModels models, Deadline deadline) {
     Reader.known(asked, OnnxSettings.FIELDS);
-    this.asked = asked;
+    this.asked = OnnxSettings.expanded(asked);
     this.models = models;
     this.deadline = deadline;
     this.name = Reader.text(asked, "model");
@@ -46,11 +47,22 @@ final class OnnxCreation {
    *     what a repeated creation omits
    */
   EmbeddingProviders.Completed complete(Optional<OnnxSettings> present) {
+    Precision precision = OnnxSettings.precision(asked);
+    if (present.isPresent()
+        && precision != Precision.AS_PUBLISHED
+        && (precision == Precision.INT8) != (present.get().precision() == Precision.INT8)) {
+      // A change of the precision alone comes with the digest of the present one.
+      if (asked.path("digest").asText().equals(present.get().digest())) {
+        asked.remove(List.of("digest", "revision"));
+      }
+      return complete(Optional.empty());
+    }
     if (present.isPresent() && present.get().model().equals(name)) {
       return ofStored(present.get().json().setAll(asked));
     }
     boolean whole = WHOLE.stream().allMatch(asked::has);
-    SentenceModel model = whole ? serving(asked) : aboutModel(() -> models.get(name, deadline));
+    SentenceModel model =
+        whole ? serving(asked) : aboutModel(() -> models.get(name, precision, deadline));
     if (present.isPresent() && hasMoved(present.get(), model)) {
       ObjectNode all = present.get().json().setAll(asked);
       return ofStored(all.put("model", present.get().model()));
@@ -93,7 +105,8 @@ final class OnnxCreation {
     boolean ownPooling = asked.has("pooling");
     aboutModel(() -> model.withKnownSettings(ownPooling));
     ObjectNode all =
-        new OnnxSettings(name, 1, model.digest(), model.revision(), model.defaults())
+        new OnnxSettings(
+                name, 1, model.digest(), model.revision(), model.precision(), model.defaults())
             .json()
             .setAll(asked);
     if (!model.matches(Reader.text(all, "digest"))) {
@@ -124,6 +137,10 @@ final class OnnxCreation {
 
   /** The settings with the dimension that the model gives, and without those of no effect. */
   private OnnxSettings checked(ObjectNode all, SentenceModel model) {
+    all.remove(OnnxSettings.PRECISION);
+    if (model.precision() != Precision.AS_PUBLISHED) {
+      all.put(OnnxSettings.PRECISION, model.precision().text());
+    }
     ModelOptions options =
         OnnxSettings.read(all.has("dimension") ? all : all.put("dimension", 1)).options();
     requirePooling(options.pooling(), model);

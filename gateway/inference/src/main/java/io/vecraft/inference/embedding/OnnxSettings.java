@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.inference.model.LocalModels;
 import io.vecraft.inference.model.ModelOptions;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.inference.model.Pooling;
+import io.vecraft.inference.model.Precision;
+import java.io.Reader;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,10 +19,16 @@ import java.util.Set;
  * @param revision the commit of Hugging Face at the creation, by which the files can be found again
  */
 record OnnxSettings(
-    String model, int dimension, String digest, Optional<String> revision, ModelOptions options)
+    String model,
+    int dimension,
+    String digest,
+    Optional<String> revision,
+    Precision precision,
+    ModelOptions options)
     implements EmbeddingSettings {
 
   static final String PROVIDER = "onnx";
+  static final String PRECISION = "precision";
 
   private static final int PREFIX_CHARS_MAX = 2_048;
   static final Set<String> FIELDS =
@@ -29,6 +38,7 @@ record OnnxSettings(
           "dimension",
           "digest",
           "revision",
+          PRECISION,
           "pooling",
           "normalize",
           "max_tokens",
@@ -49,6 +59,7 @@ record OnnxSettings(
         Reader.dimension(node),
         defined.digest(),
         defined.revision(),
+        defined.precision(),
         options(node));
   }
 
@@ -57,11 +68,29 @@ record OnnxSettings(
     return new LocalModels.Defined(
         Reader.text(node, "model"),
         Reader.text(node, "digest"),
-        node.has("revision") ? Optional.of(Reader.text(node, "revision")) : Optional.empty());
+        node.has("revision") ? Optional.of(Reader.text(node, "revision")) : Optional.empty(),
+        precision(node));
+  }
+
+  static Precision precision(JsonNode node) {
+    return node.has(PRECISION)
+        ? Precision.of(node.get(PRECISION).asText())
+            .orElseThrow(() -> Reader.invalid(PRECISION, "needs float32 or int8"))
+        : Precision.AS_PUBLISHED;
+  }
+
+  /** Replaces a word such as {@code english} by the model and the precision that it stands for. */
+  static ObjectNode expanded(ObjectNode asked) {
+    ModelSource.chosenFor(asked.path("model").asText())
+        .ifPresent(source ->
+            asked
+                .put("model", source.name())
+                .putIfAbsent(PRECISION, asked.textNode(source.precision().text())));
+    return asked;
   }
 
   LocalModels.Defined defined() {
-    return new LocalModels.Defined(model, digest, revision);
+    return new LocalModels.Defined(model, digest, revision, precision);
   }
 
   private static ModelOptions options(JsonNode node) {
@@ -112,6 +141,9 @@ record OnnxSettings(
             .put("dimension", dimension)
             .put("digest", digest);
     revision.ifPresent(commit -> node.put("revision", commit));
+    if (precision != Precision.AS_PUBLISHED) {
+      node.put(PRECISION, precision.text());
+    }
     node.put("pooling", options.pooling().text())
         .put("normalize", options.normalize())
         .put("max_tokens", options.maxTokens())

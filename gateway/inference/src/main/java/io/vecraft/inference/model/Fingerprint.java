@@ -48,6 +48,9 @@ record Fingerprint(String digest, String partialDigest, boolean lowerCase, List<
     List<Stamp> stamps = all.stream().map(Stamp::of).toList();
     Hasher whole = Hashing.sha256().newHasher().putBoolean(files.lowerCase());
     Hasher partial = Hashing.sha256().newHasher().putBoolean(files.lowerCase());
+    if (files.isBuilt()) {
+      whole.putUnencodedChars(BertGraph.RECIPE + " " + files.precision().text());
+    }
     boolean twoDigests = !files.furtherWeights().isEmpty();
     for (Path file : all) {
       boolean inBoth = twoDigests && !files.furtherWeights().contains(file);

@@ -170,6 +170,10 @@ final class HubRepository implements Repository {
     if (file.isEmpty() && settings.isOffline()) {
       throw notCached(names);
     }
+    if (file.isPresent() && paths.contains(Safetensors.FILE)) {
+      // Another program may have cached weights of the other kind, which give another digest.
+      return paths.stream().flatMap(path -> optional(path).stream()).findFirst().orElseThrow();
+    }
     for (String path : paths) {
       if (file.isEmpty() && describe(path, settings.stall()) instanceof HubClient.Entry entry) {
         file = Optional.of(fetch(path, entry));
@@ -178,7 +182,7 @@ final class HubRepository implements Repository {
     return file.orElseThrow(() ->
         ModelException.missing(
             ("%s has no %s for it: check the name, HF_ENDPOINT and the proxy, and choose a model"
-                    + " with ONNX files such as %s")
+                    + " with ONNX files or the safetensors of BERT, such as %s")
                 .formatted(settings.endpoint(), names, ModelSource.EXAMPLE)));
   }
 

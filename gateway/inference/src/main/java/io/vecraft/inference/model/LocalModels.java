@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -32,6 +33,7 @@ public final class LocalModels implements AutoCloseable {
   private final Optional<AllowedModels> listed;
   private final HubSettings hub;
   private final ModelThreads threads;
+  private final AtomicInteger owners = new AtomicInteger(1);
   private final Map<ModelSource, ModelSlot> slots = new ConcurrentHashMap<>();
   private final Cache<Defined, ModelSlot> served =
       CacheBuilder.newBuilder().maximumSize(SERVED_MAX).build();
@@ -41,7 +43,12 @@ public final class LocalModels implements AutoCloseable {
    *
    * @param revision the commit of Hugging Face that had its files
    */
-  public record Defined(String name, String digest, Optional<String> revision) {}
+  public record Defined(
+      String name, String digest, Optional<String> revision, Precision precision) {
+    public Defined(String name, String digest, Optional<String> revision) {
+      this(name, digest, revision, Precision.AS_PUBLISHED);
+    }
+  }
 
   /**
    * Loads nothing yet.
@@ -59,7 +66,7 @@ public final class LocalModels implements AutoCloseable {
       Map<String, String> environment) {
     for (ModelSource source : sources) {
       ModelSource other = named.put(source.name(), source);
-      if (other != null && !other.equals(source)) {
+      if (other != null && !other.in(source.precision()).equals(source)) {
         throw new ModelException(
             "the models %s and %s have one name".formatted(other.text(), source.text()));
       }
@@ -138,9 +145,13 @@ public final class LocalModels implements AutoCloseable {
    *     {@code embedding_unavailable} while it is loading or if its download failed
    */
   public SentenceModel get(String name, Deadline deadline) {
+    return get(name, Precision.AS_PUBLISHED, deadline);
+  }
+
+  public SentenceModel get(String name, Precision precision, Deadline deadline) {
     Deadline by = answerBy(deadline);
     try {
-      ModelSource source = allowed(name).orElseThrow(() -> notAllowed(name, ""));
+      ModelSource source = allowed(name).orElseThrow(() -> notAllowed(name, "")).in(precision);
       ModelSlot slot = slot(source);
       boolean gone = source.folder().filter(Files::notExists).isPresent();
       return slot.loaded().filter(_ -> gone).orElseGet(() -> slot.load(slot.find(true, by), by));
@@ -187,7 +198,15 @@ public final class LocalModels implements AutoCloseable {
   }
 
   private SentenceModel search(Defined defined, Deadline deadline) {
-    Optional<ModelSource> own = allowed(defined.name);
+    Optional<ModelSource> own = allowed(defined.name).map(source -> source.in(defined.precision));
+    // A model that had only safetensors was loaded before its definition named a precision.
+    Optional<ModelSlot> unnamed = own.map(source -> slots.get(source.in(Precision.AS_PUBLISHED)));
+    Optional<SentenceModel> present =
+        unnamed.flatMap(ModelSlot::loaded).filter(model -> model.matches(defined.digest));
+    if (present.isPresent()) {
+      served.put(defined, unnamed.orElseThrow());
+      return present.get();
+    }
     for (ModelSource source : candidates(defined, own)) {
       ModelSlot slot = slot(source);
       Optional<SentenceModel> model =
@@ -229,7 +248,7 @@ public final class LocalModels implements AutoCloseable {
         .filter(source -> HubRepository.hasSnapshot(hub, source))
         .ifPresent(sources::add);
     sources.addAll(allowed());
-    return sources.stream().distinct().toList();
+    return sources.stream().map(source -> source.in(defined.precision)).distinct().toList();
   }
 
   /** A model that is missing or damaged is no candidate; one that is still being read may be. */
@@ -311,9 +330,25 @@ public final class LocalModels implements AutoCloseable {
         "model " + name + ": " + failure.reason());
   }
 
-  /** Ends the threads and frees the models; the server has stopped taking requests. */
+  /**
+   * Adds an owner, so that the models stay loaded until it has closed them too. Those whose files
+   * have changed are read again.
+   */
+  public LocalModels retain() {
+    slots.values().forEach(ModelSlot::closeIfChanged);
+    owners.incrementAndGet();
+    return this;
+  }
+
+  /**
+   * The last owner ends the threads and frees the models; its server has stopped taking requests.
+   */
   @Override
   public void close() {
+    served.invalidateAll();
+    if (owners.decrementAndGet() > 0) {
+      return;
+    }
     threads.close();
     slots.values().forEach(ModelSlot::close);
   }

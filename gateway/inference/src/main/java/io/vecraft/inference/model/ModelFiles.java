@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * The files of a model on this machine, and what its configuration says.
  *
- * @param weights the ONNX file first, then those of {@link #USUAL_DATA} that exist
+ * @param weights the ONNX file first, then those of {@link #USUAL_DATA} that exist; or {@code
+ *     config.json} and the safetensors
  * @param furtherWeights the other files that the ONNX file names
  * @param commit of Hugging Face
  * @param lowerCase whether the model's own files put texts in lower case; the digest covers it
@@ -28,6 +29,7 @@ record ModelFiles(
     List<Path> furtherWeights,
     Optional<String> commit,
     boolean lowerCase,
+    Precision precision,
     Settings settings) {
 
   /** The folder in which a copy of a conversion has the settings of its original. */
@@ -120,23 +122,37 @@ record ModelFiles(
             .map(config -> Settings.of(config, files, Optional.empty()))
             .orElseGet(() -> original.settings(reader, lowerCase, converted));
 
-    Path graph = files.required(List.of("onnx/model.onnx", "model.onnx"));
-    String folder = graph.equals(tokenizer.resolveSibling("model.onnx")) ? "" : "onnx/";
+    Path graph = WeightsFile.find(files, architecture, source.precision());
+    boolean isQuantized = source.precision() == Precision.INT8;
+    if (graph.endsWith(Safetensors.FILE)) {
+      return new ModelFiles(
+          tokenizer,
+          List.of(tokenizer.resolveSibling("config.json"), graph),
+          List.of(),
+          files.commit(),
+          lowerCase,
+          isQuantized ? Precision.INT8 : Precision.FLOAT32,
+          files.failure().map(cause -> settings.doubted(cause, false)).orElse(settings));
+    }
+    String folder = graph.resolveSibling("").equals(tokenizer.resolveSibling("")) ? "" : "onnx/";
     var further = new ArrayList<Path>();
     for (String name : ExternalData.of(graph)) {
       Path file = files.required(List.of(folder + name));
-      if (!USUAL_DATA.contains(name)) {
+      if (isQuantized || !USUAL_DATA.contains(name)) {
         further.add(file);
       }
     }
     var weights = new ArrayList<>(List.of(graph));
-    USUAL_DATA.forEach(name -> files.optional(folder + name).ifPresent(weights::add));
+    if (!isQuantized) {
+      USUAL_DATA.forEach(name -> files.optional(folder + name).ifPresent(weights::add));
+    }
     return new ModelFiles(
         tokenizer,
         List.copyOf(weights),
         List.copyOf(further),
         files.commit(),
         lowerCase,
+        isQuantized ? Precision.INT8 : Precision.AS_PUBLISHED,
         files.failure().map(cause -> settings.doubted(cause, false)).orElse(settings));
   }
 
@@ -174,6 +190,11 @@ record ModelFiles(
     } catch (IOException e) {
       return "";
     }
+  }
+
+  /** Whether the network is a {@link BertGraph}. */
+  boolean isBuilt() {
+    return weights.getLast().endsWith(Safetensors.FILE);
   }
 
   Path root() {

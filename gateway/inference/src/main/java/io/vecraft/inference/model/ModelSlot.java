@@ -133,6 +133,13 @@ final class ModelSlot {
     return next;
   }
 
+  void closeIfChanged() {
+    Found known = last;
+    if (known != null && !known.fingerprint.describes(known.files)) {
+      close();
+    }
+  }
+
   /** Frees the model, after the batches that have begun. */
   void close() {
     SentenceModel former = model;

@@ -2,6 +2,7 @@ package io.vecraft.inference.model;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,8 +14,10 @@ import java.util.regex.Pattern;
  * @param name by which collections refer to it; that of a bare folder is its absolute path
  * @param folder has the files; empty for a model of Hugging Face
  * @param revision a branch, tag or commit of Hugging Face
+ * @param precision in which it is downloaded and loaded; a collection may choose another
  */
-public record ModelSource(String name, Optional<Path> folder, String revision) {
+public record ModelSource(
+    String name, Optional<Path> folder, String revision, Precision precision) {
   /** The model of the quickstart and the examples. */
   public static final String EXAMPLE = "Xenova/all-MiniLM-L6-v2";
 
@@ -24,6 +27,32 @@ public record ModelSource(String name, Optional<Path> folder, String revision) {
   private static final String NAME = WORD + "/" + WORD;
   private static final Pattern FORMS =
       Pattern.compile("(" + NAME + ")(?:@(" + WORD + "(?:/" + WORD + "){0,3})|=(.+))?");
+
+  /** Good models by their purpose, each in its fastest precision that was tested. */
+  private static final Map<String, ModelSource> CHOSEN =
+      Map.of(
+          "english",
+          new ModelSource(
+              "sentence-transformers/all-MiniLM-L6-v2", Optional.empty(), MAIN, Precision.INT8),
+          "multilingual",
+          new ModelSource(
+              "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2",
+              Optional.empty(),
+              MAIN,
+              Precision.INT8));
+
+  public ModelSource(String name, Optional<Path> folder, String revision) {
+    this(name, folder, revision, Precision.AS_PUBLISHED);
+  }
+
+  /** The model that a word such as {@code english} stands for. */
+  public static Optional<ModelSource> chosenFor(String purpose) {
+    return Optional.ofNullable(CHOSEN.get(purpose));
+  }
+
+  ModelSource in(Precision other) {
+    return new ModelSource(name, folder, revision, other);
+  }
 
   /**
    * Reads one of the forms. A folder that exists takes precedence over a name of Hugging Face.
@@ -35,8 +64,13 @@ public record ModelSource(String name, Optional<Path> folder, String revision) {
     if (text.isBlank() || text.chars().anyMatch(Character::isISOControl)) {
       throw new ModelException("the name of a model is empty or has control characters");
     }
-    if (Files.isDirectory(absolute(text))) {
+    // A folder of documents may well be called english.
+    if (Files.isDirectory(absolute(text))
+        && (!CHOSEN.containsKey(text) || Files.exists(absolute(text).resolve("tokenizer.json")))) {
       return ofFolder(text, text);
+    }
+    if (CHOSEN.containsKey(text)) {
+      return CHOSEN.get(text);
     }
     if (text.matches("[/.~].*")) {
       // The name of a folder may have an equals sign too.
@@ -76,6 +110,11 @@ public record ModelSource(String name, Optional<Path> folder, String revision) {
 
   /** The form that {@link #parse} reads, with an absolute path. */
   public String text() {
+    for (Map.Entry<String, ModelSource> chosen : CHOSEN.entrySet()) {
+      if (equals(chosen.getValue())) {
+        return chosen.getKey();
+      }
+    }
     return folder
         .map(path -> path.toString().equals(name) ? name : name + "=" + path)
         .orElse(revision.equals(MAIN) ? name : name + "@" + revision);

@@ -7,8 +7,13 @@ import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtLoggingLevel;
 import ai.onnxruntime.OrtSession;
 import ai.onnxruntime.TensorInfo;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.foreign.Arena;
 import java.nio.FloatBuffer;
 import java.nio.LongBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +32,7 @@ final class OnnxGraph implements AutoCloseable {
   private static final String POSITIONS = "position_ids";
   private static final String TYPES = "token_type_ids";
   private static final String LOGITS = "logits";
+  private static final int SMALL_WIDTH = 384;
   private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, TYPES);
 
   private final OrtEnvironment environment =
@@ -36,7 +42,35 @@ final class OnnxGraph implements AutoCloseable {
   private final Set<String> outputs;
   private final boolean scoresPairs;
 
-  OnnxGraph(Path file) {
+  private final Optional<BertInputs> built;
+
+  static OnnxGraph of(ModelFiles files) {
+    if (!files.isBuilt()) {
+      return new OnnxGraph(files.weights().getFirst(), Optional.empty());
+    }
+    var weights = new Safetensors(files.weights().getLast());
+    try {
+      Path file = Files.createTempFile("vecraft-model", ".onnx");
+      try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+        new BertGraph(
+                weights,
+                Repository.read(files.weights().getFirst()),
+                files.precision(),
+                new OnnxWriter(out))
+            .write();
+        out.flush();
+        return new OnnxGraph(file, Optional.of(new BertInputs(weights)));
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException | ModelException e) {
+      weights.close();
+      throw new ModelException("its network cannot be built: " + e.getMessage());
+    }
+  }
+
+  private OnnxGraph(Path file, Optional<BertInputs> built) {
+    this.built = built;
     try (var options = new OrtSession.SessionOptions()) {
       options.setIntraOpNumThreads(1);
       // A plan of the memory is kept for each shape of the input, and texts have all lengths.
@@ -57,8 +91,7 @@ final class OnnxGraph implements AutoCloseable {
     }
     Set<String> inputs = session.getInputNames();
     outputs = session.getOutputNames();
-    if (!INPUTS.containsAll(inputs)
-        || !inputs.containsAll(Set.of(IDS, MASK))
+    if ((built.isEmpty() && (!INPUTS.containsAll(inputs) || !inputs.containsAll(Set.of(IDS, MASK))))
         || !(supports(Pooling.MEAN) || supports(Pooling.MODEL) || scoresPairs)) {
       close();
       throw new ModelException(
@@ -80,12 +113,8 @@ final class OnnxGraph implements AutoCloseable {
     int width = Math.max(1, texts.stream().mapToInt(ids -> ids.length).max().orElse(0));
     String output = pooling == Pooling.MODEL ? SENTENCES : tokenOutput.orElseThrow();
     Map<String, OnnxTensor> inputs = new HashMap<>();
-    try {
-      for (String name : session.getInputNames()) {
-        LongBuffer values = LongBuffer.wrap(input(name, texts, width));
-        inputs.put(
-            name, OnnxTensor.createTensor(environment, values, new long[] {texts.size(), width}));
-      }
+    try (Arena arena = Arena.ofConfined()) {
+      addInputs(inputs, texts, width, new long[texts.size() * width], arena);
       try (OrtSession.Result result = session.run(inputs, Set.of(output))) {
         OnnxTensor tensor = (OnnxTensor) result.get(0);
         long[] shape = tensor.getInfo().getShape();
@@ -114,11 +143,8 @@ final class OnnxGraph implements AutoCloseable {
     }
     int width = pair.ids().length;
     Map<String, OnnxTensor> inputs = new HashMap<>();
-    try {
-      for (String name : session.getInputNames()) {
-        long[] values = name.equals(TYPES) ? pair.types() : input(name, List.of(pair.ids()), width);
-        inputs.put(name, OnnxTensor.createTensor(environment, new long[][] {values}));
-      }
+    try (Arena arena = Arena.ofConfined()) {
+      addInputs(inputs, List.of(pair.ids()), width, pair.types(), arena);
       try (OrtSession.Result result = session.run(inputs, Set.of(LOGITS))) {
         FloatBuffer logits = ((OnnxTensor) result.get(0)).getFloatBuffer();
         if (logits.remaining() != 1) {
@@ -132,6 +158,30 @@ final class OnnxGraph implements AutoCloseable {
     } finally {
       inputs.values().forEach(OnnxTensor::close);
     }
+  }
+
+  private void addInputs(
+      Map<String, OnnxTensor> inputs, List<long[]> texts, int width, long[] types, Arena arena)
+      throws OrtException {
+    if (built.isPresent()) {
+      inputs.put(
+          BertGraph.INPUT,
+          OnnxTensor.createTensor(
+              environment,
+              built.get().of(input(IDS, texts, width), types, arena),
+              new long[] {1, width, built.get().width()}));
+      return;
+    }
+    for (String name : session.getInputNames()) {
+      LongBuffer values = LongBuffer.wrap(name.equals(TYPES) ? types : input(name, texts, width));
+      inputs.put(
+          name, OnnxTensor.createTensor(environment, values, new long[] {texts.size(), width}));
+    }
+  }
+
+  /** Whether it is known to embed a question in a few milliseconds. */
+  boolean isSmall() {
+    return built.filter(inputs -> inputs.width() <= SMALL_WIDTH).isPresent();
   }
 
   /** Padding is 0 in every input; the mask hides it, whichever token that is. */
@@ -155,6 +205,7 @@ final class OnnxGraph implements AutoCloseable {
   @Override
   public void close() {
     try {
+      built.ifPresent(BertInputs::close);
       session.close();
     } catch (OrtException e) {
       throw new IllegalStateException(e);

@@ -22,6 +22,7 @@ public final class SentenceModel {
   /** Tokens of a batch, with its padding. Larger batches leave the cache of a core. */
   private static final int BATCH_TOKENS = 512;
 
+  private static final int QUESTION_CHARS = 256;
   private static final int TEXTS_PER_TOKENIZER_TASK = 16;
 
   private final String name;
@@ -46,11 +47,16 @@ public final class SentenceModel {
     this.settings = files.settings();
     this.tokenizer = new Tokenizer(files.tokenizer());
     try {
-      this.graph = new OnnxGraph(files.weights().getFirst());
+      this.graph = OnnxGraph.of(files);
     } catch (ModelException e) {
       tokenizer.close();
       throw e;
     }
+  }
+
+  /** As a definition stores it. */
+  public Precision precision() {
+    return files.precision();
   }
 
   /** Identifies the weights and the tokenizer. */
@@ -177,7 +183,17 @@ public final class SentenceModel {
     var tokens = new Tokenizer.Tokens[texts.size()];
     long batchesBefore = threads.batches().get();
     try {
-      if (turn.run(tokenizing(texts, prefix, options, tokens))
+      // For a question, the change of threads would take longer than the work.
+      boolean isQuestion =
+          query && texts.size() == 1 && texts.getFirst().length() <= QUESTION_CHARS;
+      List<Runnable> tokenizing = tokenizing(texts, prefix, options, tokens);
+      if (isQuestion) {
+        tokenizing.removeFirst().run();
+        if (graph.isSmall()) {
+          run(List.of(0), tokens, prefix, options, work);
+        }
+      }
+      if (turn.run(tokenizing)
           && turn.run(
               batches(work.open(), tokens, options).stream()
                   .<Runnable>map(batch ->
@@ -240,7 +256,10 @@ public final class SentenceModel {
     var batches = new ArrayList<List<Integer>>();
     for (int from = 0; from < order.size(); ) {
       int width = Math.max(1, tokens[order.get(from)].ids().length);
-      int most = Math.min(order.size(), from + BATCH_TOKENS / width);
+      int most =
+          files.precision() == Precision.AS_PUBLISHED
+              ? Math.min(order.size(), from + BATCH_TOKENS / width)
+              : from;
       int to = from + 1;
       // A much shorter text would be mostly padding.
       while (to < most && 5 * tokens[order.get(to)].ids().length >= fifthsMin * width) {

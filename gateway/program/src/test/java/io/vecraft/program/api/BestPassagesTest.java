@@ -47,7 +47,9 @@ class BestPassagesTest {
     server.write("all", "b", text("cedar", "apple fig plum"));
     JsonNode hits = best("all", "apple", ",'k':3");
     assertThat(hits.findValuesAsText("id")).containsExactly("a", "a", "b");
-    assertThat(hits.findValuesAsText("text")).hasSize(3).allMatch(text -> text.contains("apple"));
+    assertThat(hits.valueStream().map(hit -> hit.at("/passages/0/text").asText()))
+        .hasSize(3)
+        .allMatch(text -> text.contains("apple"));
     assertThat(hits.at("/0/metadata")).hasToString("{\"a\":1,\"z\":[2]}");
     assertThat(best("all", "apple", ",'k':1,'offset':1")).containsExactly(hits.get(1));
     assertThat(best("all", "apple", ",'passages':1").findValuesAsText("id"))
@@ -94,7 +96,8 @@ class BestPassagesTest {
         "{'id':'a','metadata':{'comments':[{'body':'fine'},{'body':'zipper'}]}},{'id':'literal','metadata':{'comments[]':{'body':'zipper'}}}");
     JsonNode found =
         server.post("threads/search", "{'text':'zipper','highlight':true,'include':[]}");
-    assertThat(found.get("results").findValuesAsText("text")).containsExactly("zipper", "zipper");
+    assertThat(found.findValues("highlights").stream().map(one -> one.findValue("text").asText()))
+        .containsExactly("zipper", "zipper");
     assertThat(found.path("warnings")).isEmpty();
   }
 }

@@ -64,11 +64,11 @@ public final class Standby {
 
   /** The definition of a SYSTEM record, with that record's timestamp for what it brings about. */
   public static CollectionDefinition stamped(CollectionDefinition definition, long stamp) {
-    if (!definition.getStandby().getReady()) {
+    if (!definition.getStandby().getReady() && definition.getSwitchesCount() == 0) {
       return definition;
     }
     var stamped = definition.toBuilder();
-    if (definition.getStandby().getReadyStamp() == 0) {
+    if (definition.getStandby().getReady() && definition.getStandby().getReadyStamp() == 0) {
       stamped.getStandbyBuilder().setReadyStamp(stamp);
     }
     stamped.getSwitchesBuilderList().stream()

@@ -64,11 +64,14 @@ public final class TextFields {
         || (definition.getEmbeddingJson().isEmpty() && definition.containsTextFields(DEFAULT));
   }
 
-  /** Whether they do so unasked. A record with a vector of its own usually is a passage already. */
-  public static boolean showsPassages(CollectionDefinition definition) {
+  /**
+   * Whether they do so unasked. A record with a vector of its own usually is a passage already, and
+   * a released program that leaves the text out must not get it as a passage.
+   */
+  public static boolean showsPassages(CollectionDefinition definition, boolean withMetadata) {
     return hasPassages(definition)
         && (definition.hasEmbeddingColumn()
-            || (definition.getDimension() == 0 && definition.getVectorsCount() == 0)
+            || (withMetadata && definition.getDimension() == 0 && definition.getVectorsCount() == 0)
             || definition.containsTextFields(FILE_NAMES));
   }
 }

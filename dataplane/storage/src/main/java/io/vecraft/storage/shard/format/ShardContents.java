@@ -37,6 +37,9 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
   /** A new format of Lucene that an earlier release cannot read needs a new version. */
   public static final int TEXT_VERSION = 1;
 
+  /** From this version on, passages of several versions of a record may have one vector. */
+  public static final int SPANS_THAT_SHARE = 2;
+
   public static final String COUNT = "count";
   public static final String BYTES = "bytes";
   private static final String USED = "used";
@@ -79,7 +82,7 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
           ENDED,
           1,
           SPANS,
-          1);
+          SPANS_THAT_SHARE);
 
   public ShardContents {
     parts = List.copyOf(parts);

@@ -376,15 +376,12 @@ public final class ShardReads {
   /** The same without the vectors that arrived after a timestamp. */
   public RecordView view(int row, Include include, long stamp) {
     long payload = rows.payload(row);
-    PayloadLog.Version version =
-        include.metadata()
-            ? payloads.version(payload)
-            : new PayloadLog.Version(payloads.id(payload), NO_BYTES);
+
     boolean vector = include.vector() && state.defaultOrdinal(row) != NONE;
     return new RecordView(
-        version.text(),
+        new String(payloads.id(payload), StandardCharsets.UTF_8),
         rows.begin(row),
-        version.metadata(),
+        include.metadata() ? payloads.metadata(payload) : NO_BYTES,
         vector ? vectors.read(rows.ordinal(row)) : NO_VECTOR,
         include.vector() ? state.named().read(row, stamp) : List.of());
   }

@@ -321,7 +321,9 @@ public final class ShardSearch {
     private final PeekableIntIterator possible;
     private int uncovered;
 
-    /** The ordinals of the current row that are left. */
+    private int first;
+
+    /** The positions among the vectors of the current row that are left. */
     private int ahead;
 
     private int aheadEnd;
@@ -346,8 +348,9 @@ public final class ShardSearch {
         }
         look();
         if (row < end && vectors.ordinal(row) != NONE && accepts(narrowing, row)) {
-          ahead = vectors.ordinal(row);
-          aheadEnd = ahead + vectors.count(row);
+          first = vectors.ordinal(row);
+          ahead = 0;
+          aheadEnd = vectors.count(row);
         }
       }
       return true;
@@ -358,7 +361,7 @@ public final class ShardSearch {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      return ahead++;
+      return vectors.vector(first, ahead++);
     }
   }
 }

@@ -46,6 +46,9 @@ public final class ShardCompaction implements AutoCloseable {
   /** What a row takes beyond its payload, vector and links, rounded up. */
   private static final int ROW_BYTES = 150;
 
+  /** So much old metadata is worth a compaction, however few versions have it. */
+  private static final int BYTES_MIN = 8 << 20;
+
   /** Rows between two looks at whether to stop. */
   private static final int ROWS_PER_LOOK = 1024;
 
@@ -165,6 +168,10 @@ public final class ShardCompaction implements AutoCloseable {
         return true;
       }
     }
+    if (state.size() > state.records()
+        && hasManyOldBytes(state, horizon, Math.max(BYTES_MIN, share * state.payloads().size()))) {
+      return true;
+    }
     // Cheap first: what cannot be removed are the records that there are.
     if (state.size() - state.records() < rowsMin) {
       return false;
@@ -183,22 +190,36 @@ public final class ShardCompaction implements AutoCloseable {
     return removable >= Math.max(rowsMin, share * (state.size() - outcomes));
   }
 
+  private static boolean hasManyOldBytes(ShardState state, Horizon horizon, double least) {
+    VersionTable rows = state.rows();
+    long bytes = 0;
+    int end = state.payloads().size() < least ? 0 : rows.firstAbove(horizon.versions());
+    for (int row = 0; row + 1 < end; row++) {
+      if (!rows.isOutcomeOnly(row) && !rows.exists(row, horizon.versions())) {
+        bytes += rows.payload(row + 1) - rows.payload(row);
+      }
+    }
+    return bytes >= least;
+  }
+
   /** The vectors that a copy has; versions that share theirs count once. */
   private static long keptVectors(ShardState state, ShardVectors graph, Horizon horizon) {
     VersionTable rows = state.rows();
     int end = rows.firstAbove(horizon.versions());
     var seen = new BitSet();
-    long kept = 0;
+    var kept = new BitSet();
     for (int row = 0; row < rows.size(); row++) {
       int first = graph.ordinal(row);
       if (first != VersionTable.NONE
           && !seen.get(first)
           && (row >= end || rows.exists(row, horizon.versions()))) {
         seen.set(first);
-        kept += graph.count(row);
+        for (int i = graph.count(row) - 1; i >= 0; i--) {
+          kept.set(graph.vector(first, i));
+        }
       }
     }
-    return kept;
+    return kept.cardinality();
   }
 
   /** Whether no version ends after one timestamp and up to another. */

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * For each vector of a column, the part of its record's text that it stands for. One thread writes,
- * by ascending ordinal; readers take no lock.
+ * For each passage of a column, its part of the record's text and its vector. One thread writes, by
+ * ascending ordinal; readers take no lock.
  */
 final class PassageSpans implements RowOrdinals, AutoCloseable {
   static final int ROW_BYTES = 24;
@@ -24,6 +24,10 @@ final class PassageSpans implements RowOrdinals, AutoCloseable {
   private static final int START = 8;
   private static final int END = 12;
   private static final int COUNT = 16;
+
+  /** How far the ordinal of its vector is below its own. Without sharing that is 0. */
+  private static final int BELOW = 20;
+
   private static final int STEP = 1024;
   private static final String CURRENT = "current";
 
@@ -50,7 +54,7 @@ final class PassageSpans implements RowOrdinals, AutoCloseable {
   }
 
   /** Appends the passages of one text, and returns the ordinal of the first. */
-  int append(List<PassageVector> passages) {
+  int append(List<PassageVector> passages, int[] vectors) {
     int first = size;
     int end = first + passages.size();
     if (store.capacity() < end) {
@@ -62,6 +66,7 @@ final class PassageSpans implements RowOrdinals, AutoCloseable {
       store.setInt(at, START, passage.getStart());
       store.setInt(at, END, passage.getEnd());
       store.setInt(at, COUNT, passages.size());
+      store.setInt(at, BELOW, at - vectors[at - first]);
     }
     size = end;
     return first;
@@ -112,6 +117,27 @@ final class PassageSpans implements RowOrdinals, AutoCloseable {
   }
 
   @Override
+  public int vector(int first, int position) {
+    return first + position - store.getInt((long) first + position, BELOW);
+  }
+
+  @Override
+  public boolean has(int row, int vector, int rows) {
+    int first = (int) slots.slotAt(row, rows);
+    for (int i = first < 0 ? -1 : count(first) - 1; i >= 0; i--) {
+      if (vector(first, i) == vector) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean waited(int row) {
+    return slots.slotAt(row, row) == SlotTable.PENDING;
+  }
+
+  @Override
   public double perRecord() {
     return Math.max(1, (double) current() / Math.max(1, live(Integer.MAX_VALUE)));
   }
@@ -121,14 +147,16 @@ final class PassageSpans implements RowOrdinals, AutoCloseable {
     return live(row) == 0 ? 0 : size;
   }
 
-  NamedValues.Cut cut(String name) {
+  NamedValues.Cut cut(String name, boolean shares) {
     long count = size;
     Map<String, Long> numbers = Map.of(ShardContents.COUNT, count, CURRENT, current());
     return (directory, generation) ->
         List.of(
-            Part.required(
+            new Part(
                 ShardContents.SPANS,
                 name,
+                shares ? ShardContents.SPANS_THAT_SHARE : 1,
+                /* optional= */ false,
                 numbers,
                 store.write(directory, generation, count, ChunkEditor.NONE)));
   }

@@ -1,5 +1,8 @@
 package io.vecraft.storage.shard.state;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.protobuf.ByteString;
 import io.vecraft.index.text.Spans;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
@@ -13,10 +16,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The column of an embedding. The passages of a record are consecutive vectors of one graph, which
- * all point to the record's row. A slot is the ordinal of the first.
+ * The column of an embedding. The passages of a version are consecutive spans, and a slot is the
+ * number of the first. Each names a vector of one graph.
  *
- * <p>Invariant: a passage has the same ordinal in the graph and among the spans.
+ * <p>Invariant: a vector belongs to one record, and to at most one passage of each version. An edit
+ * keeps the vectors of its unchanged passages, so the versions that have a vector follow each
+ * other, except for those that waited.
  */
 public final class PassageValues implements NamedValues {
   private final DenseValues graph;
@@ -80,15 +85,24 @@ public final class PassageValues implements NamedValues {
         && ordinals(before).allMatch(at -> passage(at).equals(passages.get(at - (int) before)))) {
       return before;
     }
-    int first = spans.append(passages);
-    passages.forEach(passage -> vectors().store(Floats.of(passage.getVector())));
-    assert vectors().size() == spans.size()
-        : vectors().size() + " vectors for " + spans.size() + " spans";
-    return first;
+    ListMultimap<ByteString, Integer> kept = ArrayListMultimap.create();
+    ordinals(before)
+        .map(at -> spans.vector(at, 0))
+        .forEach(ordinal -> kept.put(Floats.bytes(vectors().read(ordinal)), ordinal));
+    int[] ordinals = new int[passages.size()];
+    for (int i = 0; i < ordinals.length; i++) {
+      ByteString bytes = passages.get(i).getVector();
+      List<Integer> same = kept.get(bytes);
+      ordinals[i] = same.isEmpty() ? vectors().store(Floats.of(bytes)) : same.removeFirst();
+    }
+    return spans.append(passages, ordinals);
   }
 
   private PassageVector passage(int ordinal) {
-    return spans.read(ordinal).setVector(Floats.bytes(vectors().read(ordinal))).build();
+    return spans
+        .read(ordinal)
+        .setVector(Floats.bytes(vectors().read(spans.vector(ordinal, 0))))
+        .build();
   }
 
   @Override
@@ -98,14 +112,14 @@ public final class PassageValues implements NamedValues {
 
   @Override
   public void index(int row, long slot, long before) {
-    ordinals(slot).forEach(ordinal -> vectors().point(ordinal, row));
+    ordinals(slot).forEach(ordinal -> vectors().point(spans.vector(ordinal, 0), row));
     spans.replaced(before, slot);
   }
 
   @Override
   public Cut cut(String name, int rows) {
     Cut ofGraph = graph.cut(name, rows);
-    Cut ofSpans = spans.cut(name);
+    Cut ofSpans = spans.cut(name, spans.size() != vectors().size());
     return (directory, generation) -> {
       var parts = new ArrayList<>(ofGraph.write(directory, generation));
       parts.addAll(ofSpans.write(directory, generation));

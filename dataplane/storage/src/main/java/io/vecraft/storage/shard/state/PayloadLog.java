@@ -97,12 +97,12 @@ public final class PayloadLog implements AutoCloseable {
   }
 
   public byte[] metadata(long position) {
-    byte[] entry = log.read(position);
-    return Arrays.copyOfRange(entry, HEADER + idLength(entry), entry.length);
+    int start = HEADER + idLength(log.read(position, 0, HEADER));
+    return log.read(position, start, log.length(position) - start);
   }
 
   /** The metadata of a version, left in its place. */
-  public StoredJson stored(long position) {
+  public StoredJson inPlace(long position) {
     int start = HEADER + idLength(log.read(position, 0, HEADER));
     int size = log.length(position) - start;
     return new StoredJson() {

@@ -5,9 +5,24 @@ interface RowOrdinals {
   /** {@link VersionTable#NONE} if the row has none. */
   int ordinal(int row);
 
-  /** How many vectors a row has whose {@link #ordinal} is this one. They follow each other. */
+  /** How many vectors a row has whose {@link #ordinal} is this one. */
   default int count(int first) {
     return 1;
+  }
+
+  /** The ordinal in the graph of one of these vectors. */
+  default int vector(int first, int position) {
+    return first;
+  }
+
+  /** Whether a row had a vector of the graph when there were so many rows. */
+  default boolean has(int row, int vector, int rows) {
+    return ordinal(row) == vector;
+  }
+
+  /** Whether a row was written without the vectors that it may share with the one before it. */
+  default boolean waited(int row) {
+    return false;
   }
 
   /** About how many vectors a record has now, if it has any. */

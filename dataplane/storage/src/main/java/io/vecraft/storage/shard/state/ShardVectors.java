@@ -260,13 +260,18 @@ public final class ShardVectors implements AutoCloseable {
     int row = newest.getInt(ordinal, 0) - 1;
     VarHandle.acquireFence();
     while (row != NONE && rows.begin(row) > stamp) {
-      int first = ordinals.ordinal(row);
-      row = rows.previous(row);
-      if (row != NONE && ordinals.ordinal(row) != first) {
-        return NONE;
-      }
+      row = before(row, ordinal, Integer.MAX_VALUE);
     }
     return row != NONE && rows.end(row) > stamp ? row : NONE;
+  }
+
+  /** The previous version that had a vector when there were so many rows, or none. */
+  private int before(int version, int ordinal, int rowCount) {
+    int row = rows.previous(version);
+    while (row != NONE && !ordinals.has(row, ordinal, rowCount)) {
+      row = ordinals.waited(row) ? rows.previous(row) : NONE;
+    }
+    return row;
   }
 
   /**
@@ -285,12 +290,17 @@ public final class ShardVectors implements AutoCloseable {
     };
   }
 
-  /** The vector of a row, or none; of passages the first. */
+  /** The vector of a row, or none; of passages their slot. */
   public int ordinal(int row) {
     return ordinals.ordinal(row);
   }
 
-  /** How many vectors a row has, from its {@link #ordinal} on. */
+  /** The ordinal of one of the vectors of a row, given its {@link #ordinal}. */
+  public int vector(int first, int position) {
+    return ordinals.vector(first, position);
+  }
+
+  /** How many vectors a row has. */
   public int count(int row) {
     int first = ordinal(row);
     return first == NONE ? 0 : ordinals.count(first);
@@ -410,10 +420,12 @@ public final class ShardVectors implements AutoCloseable {
             int now = newest.getInt(first + i, 0) - 1;
             VarHandle.acquireFence();
             int then = now;
-            while (then >= rowCount) {
-              int before = rows.previous(then);
-              boolean same = before != NONE && ordinals.ordinal(before) == ordinals.ordinal(then);
-              then = same ? before : NONE;
+            int ordinal = (int) (first + i);
+            while (then >= rowCount
+                || (then != NONE
+                    && ordinals.waited(then)
+                    && !ordinals.has(then, ordinal, rowCount))) {
+              then = before(then, ordinal, rowCount);
             }
             copy.set(layout, i * Integer.BYTES, then + 1);
             differs |= then != now;

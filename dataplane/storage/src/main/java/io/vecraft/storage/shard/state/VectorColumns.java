@@ -215,7 +215,7 @@ public final class VectorColumns implements AutoCloseable {
         slot =
             vector.get().getPending()
                 ? SlotTable.PENDING
-                : column.values().store(vector.get(), before);
+                : column.values().store(vector.get(), lastSlot(column, previous));
         if (slot == SlotTable.NONE && VectorKind.of(vector.get()).isPresent()) {
           LOG.warn("a value of vector {} does not fit its definition", column.name());
         }
@@ -231,6 +231,15 @@ public final class VectorColumns implements AutoCloseable {
         column.slots().set(rows.size(), slot, change);
       }
     }
+  }
+
+  /** The slot of a version; if that waits, of the last one before it that does not. */
+  private long lastSlot(VectorColumn column, int version) {
+    int row = version;
+    while (column.slots().slotAt(row, rows.size()) == SlotTable.PENDING) {
+      row = rows.previous(row);
+    }
+    return column.slots().slot(row);
   }
 
   /** Indexes the values of a version that was just appended. */
@@ -256,7 +265,7 @@ public final class VectorColumns implements AutoCloseable {
           && column.slots().slot(version) == SlotTable.NONE) {
         long slot =
             NamedVectors.find(given, column.name())
-                .map(value -> column.values().store(value, SlotTable.NONE))
+                .map(value -> column.values().store(value, lastSlot(column, version)))
                 .orElse(SlotTable.NONE);
         if (slot != SlotTable.NONE) {
           column.slots().set(carrier, slot, 1);

@@ -88,7 +88,7 @@ final class BestPassages implements AutoCloseable {
     if (choice.hasMinScore() && !isCompared) {
       return List.of();
     }
-    StoredJson metadata = state.payloads().stored(state.rows().payload(row));
+    StoredJson metadata = state.payloads().inPlace(state.rows().payload(row));
     moveTo(row, metadata);
     Spans spans = embedded.orElseGet(words.outline()::passages);
     if (!words.outline().fits(spans)) {

@@ -107,7 +107,7 @@ final class FetchTasks {
   }
 
   private byte[] cut(int row, Projection fields) {
-    StoredJson metadata = state.payloads().stored(state.rows().payload(row));
+    StoredJson metadata = state.payloads().inPlace(state.rows().payload(row));
     limit.spend(metadata.length() / WorkLimit.RECORD_BYTES);
     return fields.apply(metadata);
   }

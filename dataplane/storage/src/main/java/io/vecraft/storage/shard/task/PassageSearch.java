@@ -146,19 +146,37 @@ final class PassageSearch {
   }
 
   private float distance(int row) {
-    return CollectionMetric.inRange(
-        metric, scan(vectors.ordinal(row), vectors.count(row), 1).distances()[0]);
+    int first = vectors.ordinal(row);
+    int all = vectors.count(row);
+    float least = Float.POSITIVE_INFINITY;
+    for (int from = 0, count; from < all; from += count) {
+      count = run(first, from, all);
+      least = Math.min(least, scan(vectors.vector(first, from), count, 1).distances()[0]);
+    }
+    return CollectionMetric.inRange(metric, least);
+  }
+
+  /** How many of a row's passages, from one on, have consecutive vectors. */
+  private int run(int first, int from, int all) {
+    int start = vectors.vector(first, from);
+    int count = 1;
+    while (count < Math.min(BATCH, all - from)
+        && vectors.vector(first, from + count) == start + count) {
+      count++;
+    }
+    return count;
   }
 
   /** The score of each passage of a row. */
   void score(int row, float[] scores) {
     int first = vectors.ordinal(row);
     int all = vectors.count(row);
-    for (int from = 0; from < all; from += BATCH) {
-      int count = Math.min(BATCH, all - from);
-      SearchResult hits = scan(first + from, count, count);
+    for (int from = 0, count; from < all; from += count) {
+      count = run(first, from, all);
+      int start = vectors.vector(first, from);
+      SearchResult hits = scan(start, count, count);
       for (int i = 0; i < hits.size(); i++) {
-        scores[hits.ordinals()[i] - first] = score(hits.distances()[i]);
+        scores[from + hits.ordinals()[i] - start] = score(hits.distances()[i]);
       }
     }
   }

@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = "Measure this machine: what docs/benchmarks.md reports.",
     subcommands = {
+      BenchFolderCommand.class,
       BenchMillionCommand.class,
       BenchMatrixCommand.class,
       BenchTextCommand.class,

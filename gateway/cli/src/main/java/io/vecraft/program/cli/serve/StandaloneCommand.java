@@ -1,8 +1,10 @@
 package io.vecraft.program.cli.serve;
 
+import com.google.common.base.Suppliers;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
 import io.vecraft.inference.model.AllowedModels;
+import io.vecraft.inference.model.LocalModels;
 import io.vecraft.journal.archive.store.ArchiveKeys;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -158,6 +161,10 @@ public final class StandaloneCommand implements Callable<Integer> {
       description = "File of settings, one NAME=VALUE a line; flags and the environment win.")
   Optional<Path> configFile = Optional.empty();
 
+  /** They belong to the process, so that a server that lingers keeps them for the next script. */
+  private final Supplier<LocalModels> models =
+      Suppliers.memoize(() -> edge.loadModels(Optional.of(new AllowedModels(data))));
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     ServerLog.install();
@@ -226,7 +233,7 @@ public final class StandaloneCommand implements Callable<Integer> {
           .issuers(edge.issuers)
           .embeddingUrls(edge.embeddingUrls)
           .embeddingKeys(edge.embeddingKeys)
-          .models(edge.loadModels(Optional.of(new AllowedModels(data))))
+          .models(models.get().retain())
           .limits(LimitOptions.edge(spec))
           .engineLimits(LimitOptions.engine(spec))
           .journalBytesMax(journalBytesMax)
