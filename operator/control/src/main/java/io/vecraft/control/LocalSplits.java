@@ -14,6 +14,7 @@ import io.vecraft.storage.rpc.NodeReports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Splits the shards of a single node, which has no controller. */
 public final class LocalSplits {
@@ -36,12 +37,13 @@ public final class LocalSplits {
             new SplitPlan.Settings(records, false),
             _ -> List.of(),
             Optional.empty());
+    BooleanSupplier pace = nodes.getFirst().pace();
     return new BackgroundLoop(
             "splits",
             INTERVAL,
             () -> {
               Catalog catalog = catalogs.current();
-              if (splitter.pass(catalog, observe(catalog, nodes))) {
+              if (pace.getAsBoolean() && splitter.pass(catalog, observe(catalog, nodes))) {
                 catalogs.refresh();
               }
             })

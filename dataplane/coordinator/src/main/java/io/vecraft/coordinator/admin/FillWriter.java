@@ -29,12 +29,14 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the filling of an embedding reads and writes. Records have their stored ids, so all tenants
@@ -218,5 +220,15 @@ public final class FillWriter {
             asOf,
             deadline,
             reader -> read.apply(reader, asOf));
+  }
+
+  /**
+   * As {@link StorageNodeView#pace}. Only a node of this process, which has all shards, slows it.
+   */
+  public BooleanSupplier pace() {
+    return cluster.replicas().nodes().stream()
+        .findFirst()
+        .map(StorageNodeView::pace)
+        .orElse(() -> true);
   }
 }

@@ -11,6 +11,7 @@ import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.storage.read.NamedVectors;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,7 +52,7 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
                 collection.getTextFieldsOrDefault(
                     TextFields.DEFAULT,
                     TextField.newBuilder().setRevision(TextFields.revision(collection)).build()));
-    choice.setOnlyMatching(request.hasByPassage());
+    choice.setBestOfAll(request.getByPassage().getWanted());
     if (request.getByPassage().hasMinScore() && vector.isPresent()) {
       choice.setMinScore(request.getByPassage().getMinScore());
     }
@@ -61,9 +62,12 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
   }
 
   /** Hands over the task with the choice, after the rounds that the vector needs. */
-  void addTo(FetchTask task, Consumer<FetchTask> then) {
+  void addTo(FetchTask task, Collection<List<Candidate>> hits, Consumer<FetchTask> then) {
     // The corrections are known only now.
     PassageChoice.Builder worded = choice.toBuilder();
+    if (choice.getBestOfAll() > 0) {
+      hits.forEach(group -> group.forEach(hit -> worded.putRecordScores(hit.id(), hit.score())));
+    }
     for (TextSearch text : texts) {
       QueryWords words = text.wording().in(TextSearch.analysis(choice.getAnalysis()));
       worded.addAllWords(words.texts());

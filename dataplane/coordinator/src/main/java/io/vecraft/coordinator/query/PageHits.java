@@ -139,7 +139,9 @@ final class PageHits {
     }
     List<String> ids = List.copyOf(distinct);
     if (passages.isPresent()) {
-      passages.get().addTo(fetchTask(), task -> rounds.fetch(ids, task, records::putAll));
+      passages
+          .get()
+          .addTo(fetchTask(), groups.values(), task -> rounds.fetch(ids, task, records::putAll));
     } else {
       rounds.fetch(ids, fetchTask(), records::putAll);
     }

@@ -42,6 +42,7 @@ final class PassageRanking {
                 QueryLimits.CANDIDATES_DEFAULT,
                 "with by_passage, offset + k");
     return asked.toBuilder()
+        .setByPassage(asked.getByPassage().toBuilder().setWanted(end))
         .clearOffset()
         .clearShortFirstPage()
         .setK(asked.getByPassage().hasMinScore() ? Math.max(2 * end, RECORDS_WITH_THRESHOLD) : end)
@@ -53,17 +54,12 @@ final class PassageRanking {
   static void cut(QueryPage.Builder page, QueryTree asked) {
     var passages = new ArrayList<QueryHit>();
     for (QueryHit hit : page.getHitsList()) {
-      float score = hit.getScore();
+
       for (FoundPassage passage : hit.getRecord().getPassagesList()) {
-        // They keep their order within the record, so that every page is cut from the same list.
-        score =
-            Math.min(
-                score,
-                hit.getScore()
-                    - Math.abs(hit.getScore()) * loss(passage, hit.getRecord().getPassages(0)));
+
         passages.add(
             hit.toBuilder()
-                .setScore(score)
+                .setScore(passage.getRankScore())
                 .setRecord(hit.getRecord().toBuilder().clearPassages().addPassages(passage))
                 .build());
       }
@@ -71,15 +67,5 @@ final class PassageRanking {
     passages.sort((a, b) -> Float.compare(b.getScore(), a.getScore()));
     page.clearHits()
         .addAllHits(passages.stream().skip(asked.getOffset()).limit(asked.getK()).toList());
-  }
-
-  /** The share of the best passage's scores that another lacks, as the mean of vector and words. */
-  private static float loss(FoundPassage passage, FoundPassage best) {
-    float byVector =
-        best.getScore() == 0
-            ? 0
-            : (best.getScore() - passage.getScore()) / Math.abs(best.getScore());
-    float byWords = best.getWordScore() == 0 ? 0 : 1 - passage.getWordScore() / best.getWordScore();
-    return (byVector + byWords) / (best.hasScore() && best.getWordScore() > 0 ? 2 : 1);
   }
 }

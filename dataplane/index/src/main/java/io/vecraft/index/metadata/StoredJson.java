@@ -35,6 +35,9 @@ public interface StoredJson {
 
   /** Decodes a part of a string, which splits no character. */
   default String text(int from, int to) {
+    if (from == to) {
+      return "";
+    }
     byte[] quoted = new byte[to - from + 2];
     Arrays.fill(quoted, (byte) '"');
     copy(from, quoted, 1, to - from);

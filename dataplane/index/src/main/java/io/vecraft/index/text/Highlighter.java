@@ -148,8 +148,19 @@ public final class Highlighter {
     return passages;
   }
 
+  /** The start and the end of each match in a text. */
+  List<Integer> ranges(String text) {
+    List<Piece> pieces = analysis.pieces(text);
+    var ranges = new ArrayList<Integer>();
+    for (Match match : matches(text, pieces, inGroups(List.of(pieces)))) {
+      ranges.add(match.start);
+      ranges.add(match.end);
+    }
+    return ranges;
+  }
+
   /** A synonym of several words is marked if the field has them all, but for its stop words. */
-  Predicate<Piece> inGroups(List<List<Piece>> field) {
+  private Predicate<Piece> inGroups(List<List<Piece>> field) {
     if (groups.isEmpty()) {
       return _ -> false;
     }

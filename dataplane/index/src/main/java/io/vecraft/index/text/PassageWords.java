@@ -2,6 +2,7 @@ package io.vecraft.index.text;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -28,6 +29,7 @@ public final class PassageWords {
   private final boolean hasGroups;
   private final TextOutline outline = new TextOutline();
   private final WordPlaces places;
+  private final Map<String, List<Integer>> marked = new HashMap<>();
   private final Map<LeafReaderContext, Map<String, Cursor>> cursors = new IdentityHashMap<>(2);
 
   /** The text of the record while its places are unknown. */
@@ -164,39 +166,37 @@ public final class PassageWords {
     if (places.terms() == 0) {
       return List.of();
     }
-    return highlighter
-        .passages(
-            List.of(hasGroups || unanalysed.isPresent() ? passage : nearPlaces(passage, start)))
-        .stream()
-        .flatMap(found -> found.ranges().stream().map(at -> found.start() + at))
-        .toList();
-  }
-
-  /**
-   * Blanks the other words, which need no analysis. A number keeps its neighbours, such as its
-   * unit.
-   */
-  private String nearPlaces(String passage, int start) {
-    int[] text = passage.codePoints().toArray();
-    int[] kept = new int[text.length];
-    Arrays.fill(kept, ' ');
-    for (int i = 0, to = 0; i < places.size(); i++) {
-      int at = places.offset(i) - start;
-      if (at >= to && at < text.length) {
+    if (hasGroups || unanalysed.isPresent()) {
+      return highlighter.ranges(passage);
+    }
+    // Only the words at the known places are analysed. A number keeps its neighbours, such as its
+    // unit.
+    var ranges = new ArrayList<Integer>();
+    int length = passage.codePointCount(0, passage.length());
+    for (int i = 0, to = 0; i < places.size() && places.offset(i) - start < length; i++) {
+      int offset = places.offset(i) - start;
+      int at =
+          offset < 0 || length == passage.length() ? offset : passage.offsetByCodePoints(0, offset);
+      if (at >= to) {
         int from = at;
-        while (from > 0 && !separates(text, from - 1)) {
+        while (from > 0 && !separates(passage, from - 1)) {
           from--;
         }
-        for (to = at + 1; to < text.length && !separates(text, to); ) {
+        to = at + 1;
+        while (to < passage.length() && !separates(passage, to)) {
           to++;
         }
-        System.arraycopy(text, from, kept, from, to - from);
+        int shift = offset - passage.codePointCount(from, at);
+        for (int inWord :
+            marked.computeIfAbsent(passage.substring(from, to), highlighter::ranges)) {
+          ranges.add(shift + inWord);
+        }
       }
     }
-    return new String(kept, 0, kept.length);
+    return ranges;
   }
 
-  private static boolean separates(int[] text, int at) {
-    return text[at] == ' ' && at > 0 && Character.isLetter(text[at - 1]);
+  private static boolean separates(String text, int at) {
+    return text.charAt(at) == ' ' && at > 0 && Character.isLetter(text.charAt(at - 1));
   }
 }

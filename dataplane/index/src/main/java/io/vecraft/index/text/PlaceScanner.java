@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 
 /** Follows the line, the page and the heading through a text, or a part of one. For one thread. */
 final class PlaceScanner {
-  private static final Pattern MARK = Pattern.compile("(```|~~~)|#{1,6} +([^\r\n\f]{1,200})");
+  static final int HEADING_CHARS = 200;
+
+  private static final Pattern MARK =
+      Pattern.compile("(```|~~~)|#{1,6} +([^\r\n\f]{1," + HEADING_CHARS + "})");
 
   private final String text;
   private final Matcher mark;

@@ -149,7 +149,7 @@ public final class TextOutline {
     }
     int last = first + 1;
     // A heading may reach beyond the passage.
-    while (last < count && get(last - 1, FROM) < end) {
+    while (last < count && get(last, FROM) < end + PlaceScanner.HEADING_CHARS) {
       last++;
     }
     String around = metadata.text(get(first, BYTE), get(last, BYTE));

@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * A storage node: a replica of every shard that the SYSTEM log places on it, fed from the journal.
@@ -105,7 +106,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
         new Supervisor(config, directory, registry, opener, replays, this::checkpointSoon);
     var parts = new NodeParts(config, directory, registry, supervisor, opener, retention, linkers);
     this.upkeep = new Upkeep(parts);
-    this.measuring = parts.loop("measure", MEASURE_INTERVAL, this::measure);
+    this.measuring = parts.pacedLoop("measure", MEASURE_INTERVAL, this::measure);
     this.beginning = parts.loop("begin", FIRST_ANSWERS, this::beginStep);
   }
 
@@ -273,6 +274,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   @Override
   public OptionalInt percentFull() {
     return percentFull;
+  }
+
+  @Override
+  public BooleanSupplier pace() {
+    return linkers.activity().pace();
   }
 
   private void measure() {

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
   private static final String FULL = RestClient.path("train-restart");
-  private static final Rehearsal.Shape SHAPE = new Rehearsal.Shape(32, /* texts= */ true);
+  private static final Rehearsal.Shape SHAPE =
+      new Rehearsal.Shape(32, /* texts= */ true, /* documents= */ false);
   private static final int RESTART_SEARCHES = 10;
   private static final Duration WARM_UP = Duration.ofMillis(300);
 
@@ -98,6 +99,7 @@ final class TrainCommand implements Callable<Integer> {
           RestClient api = api(server)) {
         use(api);
         Rehearsal.fill(api, FULL, SHAPE, () -> false);
+        Rehearsal.fillWithDocuments(api, FULL + "-documents", SHAPE, () -> false);
         server.nodes().forEach(StorageNode::checkpoint);
       }
       // What a restart with data takes: mapped checkpoints, a first walk through their graph.

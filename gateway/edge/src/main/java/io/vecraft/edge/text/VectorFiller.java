@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -29,6 +30,7 @@ public final class VectorFiller implements AutoCloseable {
   private final Supplier<Catalog> catalog;
   private final Supplier<VectorFill> newFill;
   private final FillWriter writer;
+  private final BooleanSupplier pace;
   private final FillProgresses progresses;
   private final EmbeddingProviders providers;
   private final BackgroundLoop loop = new BackgroundLoop("standby", INTERVAL, this::round);
@@ -50,6 +52,7 @@ public final class VectorFiller implements AutoCloseable {
       Limits limits) {
     this.catalog = catalog;
     this.writer = writer;
+    this.pace = writer.pace();
     this.providers = providers;
     this.progresses = new FillProgresses(store);
     this.newFill = () -> new VectorFill(writer, providers, progresses, limits, this::interruptibly);
@@ -61,6 +64,9 @@ public final class VectorFiller implements AutoCloseable {
   }
 
   private void round() {
+    if (fills.isEmpty() && election.isEmpty() && !pace.getAsBoolean()) {
+      return;
+    }
     Map<String, FillTarget> due =
         catalog.get().collections().stream()
             .filter(one -> Embedding.isComputed(one.getDefinition()))

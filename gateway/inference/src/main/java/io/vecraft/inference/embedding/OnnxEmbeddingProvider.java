@@ -7,6 +7,7 @@ import io.vecraft.inference.model.LocalModels;
 import io.vecraft.inference.model.SentenceModel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Embeds with a local model. The model is needed only for texts, so a collection serves vectors on
@@ -56,7 +57,10 @@ record OnnxEmbeddingProvider(OnnxSettings settings, LocalModels models)
         .findFirst()
         .flatMap(text -> found.missingPrefix(query, text))
         .ifPresent(warnings::add);
-    return new Embedded(made.vectors(), Cut.of(made.cut(), cutMessage(query)), warnings);
+    return new Embedded(
+        made.vectors(),
+        made.cut().isEmpty() ? Optional.empty() : Cut.of(made.cut(), cutMessage(query)),
+        warnings);
   }
 
   private String cutMessage(boolean query) {

@@ -3,6 +3,7 @@ package io.vecraft.inference.model;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.nio.file.Files;
@@ -132,6 +133,25 @@ public final class LocalModels implements AutoCloseable {
         throw error(source.name(), e);
       }
     }
+  }
+
+  /**
+   * Begins to load the allowed models that are known to be small, beside the start of a database.
+   */
+  public void preload() {
+    Threads.startOnPlatform(
+        "model-preload",
+        () -> {
+          Deadline deadline = Deadline.afterMillis(TimeUnit.MINUTES.toMillis(1));
+          try {
+            allowed().stream()
+                .filter(source -> source.precision() == Precision.INT8)
+                .map(this::slot)
+                .forEach(slot -> slot.load(slot.find(false, deadline), deadline));
+          } catch (ModelException _) {
+            // The request that needs the model reports why it cannot be loaded.
+          }
+        });
   }
 
   private ModelSlot slot(ModelSource source) {

@@ -72,11 +72,12 @@ final class SearchConnection implements AutoCloseable {
    *
    * @param asOf empty for the present
    */
-  boolean search(String collection, String words, Optional<float[]> vector, OptionalLong asOf)
+  boolean search(
+      String collection, String words, Optional<float[]> vector, OptionalLong asOf, String options)
       throws IOException {
     return post(
         "/v1/vectors/search",
-        ("{" + vector.map(v -> "\"vector\":" + json(v) + ",").orElse(""))
+        ("{" + options + vector.map(v -> "\"vector\":" + json(v) + ",").orElse(""))
             + ("\"k\":10,\"text\":\""
                 + asBytes(words)
                 + "\",\"collection\":\""

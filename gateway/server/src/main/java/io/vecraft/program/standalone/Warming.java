@@ -3,6 +3,7 @@ package io.vecraft.program.standalone;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.Standby;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -253,9 +254,11 @@ final class Warming implements AutoCloseable {
 
     private boolean canSearch(CollectionState collection) {
       CollectionDefinition definition = collection.getDefinition();
+      // The questions that documents get search their vectors too.
       return words
           ? definition.getTextFieldsCount() > 0
-          : Standby.described(definition).getDimension() > 0;
+          : !definition.containsTextFields(TextFields.FILE_NAMES)
+              && Standby.described(definition).getDimension() > 0;
     }
 
     /** The largest shard that this kind can search, of those that have caught up. */
@@ -273,7 +276,7 @@ final class Warming implements AutoCloseable {
         } catch (VecraftException dropped) {
           continue;
         }
-        linking |= stats.vectorsNotIndexed() > 0;
+        linking |= stats.vectorsNotIndexed() > 0 || !reader.pending().isEmpty();
         long size = words ? stats.records() : stats.vectorsIndexed() + stats.vectorsNotIndexed();
         Optional<CollectionState> collection =
             catalog.collection(reader.shard().collectionId()).filter(this::canSearch);

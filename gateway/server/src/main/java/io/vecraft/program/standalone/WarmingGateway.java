@@ -4,6 +4,7 @@ import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.admin.EmbeddingRules;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.QueryConfig;
 import io.vecraft.coordinator.read.QueryCoordinator;
@@ -12,6 +13,7 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.program.assembly.StoredWords;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -42,6 +44,7 @@ final class WarmingGateway implements AutoCloseable {
 
   private static final long TIMEOUT_MS = 5_000;
   private static final int TENANTS_COMPARED = 16;
+  private static final String BY_WORDS = "\"mode\":\"text\",";
 
   private final CloseStack opened = new CloseStack();
   private final Random random = new Random(1);
@@ -53,6 +56,8 @@ final class WarmingGateway implements AutoCloseable {
   private float[] to = from;
   private StoredWords words = StoredWords.NONE;
   private boolean hasVectors;
+  private boolean asksQuestions;
+  private boolean isHashed;
   private int wordSearches;
 
   /** The stamp at which words are searched; empty for the present. */
@@ -187,6 +192,12 @@ final class WarmingGateway implements AutoCloseable {
     } else {
       return false;
     }
+    asksQuestions = TextFields.showsPassages(definition, false);
+    isHashed =
+        EmbeddingRules.settings(definition.getEmbeddingJson())
+            .path("provider")
+            .asText()
+            .equals("hashing");
     hasVectors =
         Standby.described(definition).getDimension() > 0
             && aim(collection, Standby.described(definition).getDimension());
@@ -199,16 +210,29 @@ final class WarmingGateway implements AutoCloseable {
   }
 
   private boolean answersWordsAtOnce(ReadOptions read) {
-    QueryTree.Builder tree = QueryTree.newBuilder().setK(1);
+    QueryTree.Builder tree = QueryTree.newBuilder().setK(1).setPassages(0);
     tree.getQueryBuilder().getTextBuilder().setWords(words.query(random));
     return query.atOnce(new QuerySpec(collection, List.of(tree.build()), read)).isPresent();
   }
 
-  /** Sends one search of what {@link #aimAtWords} has chosen; every third one is hybrid. */
+  /**
+   * Sends one search of what {@link #aimAtWords} has chosen; every third one is hybrid. Documents
+   * mostly get questions.
+   */
   boolean searchWords() throws IOException {
     boolean hybrid = ++wordSearches % 3 == 0 && hasVectors;
     Optional<float[]> vector = hybrid ? Optional.of(nextQuery()) : Optional.empty();
-    return connection.search(collection, words.query(random), vector, wordsAsOf);
+    // Without a vector or a mode the text would be embedded, and this gateway has no model.
+    if (asksQuestions && wordSearches % 4 != 0) {
+      return connection.search(
+          collection,
+          String.join(" ", "What is the", words.query(random), "of", words.query(random), "?"),
+          hasVectors && !isHashed ? Optional.of(nextQuery()) : Optional.empty(),
+          wordsAsOf,
+          "\"by_passage\":%s,%s".formatted(wordSearches % 4 > 1, hasVectors ? "" : BY_WORDS));
+    }
+    return connection.search(
+        collection, words.query(random), vector, wordsAsOf, hybrid ? "" : BY_WORDS);
   }
 
   private float[] nextQuery() {

@@ -202,7 +202,7 @@ class WarmingTest {
         assertThat(connection.search("c", QUERY)).isTrue();
         assertThat(connection.searchMany("c", List.of(QUERY, QUERY))).isTrue();
         var past = OptionalLong.of(server.assembly().cluster().clock().latest());
-        assertThat(connection.search("c", "größe", Optional.of(QUERY), past)).isTrue();
+        assertThat(connection.search("c", "größe", Optional.of(QUERY), past, "")).isTrue();
       }
       String own = AdminKey.random();
       GatewayAssembly assembly = server.assembly();

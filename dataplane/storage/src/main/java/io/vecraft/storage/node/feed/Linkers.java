@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -23,6 +24,7 @@ public final class Linkers implements AutoCloseable {
   private static final long IDLE_MS = 1_000;
 
   private final Supplier<Collection<ShardReplica>> replicas;
+  private final Activity activity = new Activity(System::nanoTime);
   private final List<Thread> threads = new ArrayList<>();
 
   // Guarded by `signal`.
@@ -40,12 +42,17 @@ public final class Linkers implements AutoCloseable {
     }
   }
 
+  public Activity activity() {
+    return activity;
+  }
+
   public void start() {
     threads.forEach(Thread::start);
   }
 
   /** New vectors or texts wait. */
   public void announce() {
+    activity.notice();
     synchronized (signal) {
       announced++;
       signal.notifyAll();
@@ -59,14 +66,20 @@ public final class Linkers implements AutoCloseable {
   }
 
   private void run() {
+    BooleanSupplier pace = activity.pace();
     while (!closed) {
       long now;
       synchronized (signal) {
         now = announced;
       }
       boolean worked = false;
-      for (ShardReplica replica : replicas.get()) {
+      Collection<ShardReplica> all = replicas.get();
+      activity.count(all.size());
+      for (ShardReplica replica : pace.getAsBoolean() ? all : List.<ShardReplica>of()) {
         worked |= turn(replica, /* waitForText= */ false);
+      }
+      if (worked) {
+        activity.notice();
       }
       if (!worked && !spare.map(SharedWork::help).orElse(false) && !awaitAfter(now)) {
         return;

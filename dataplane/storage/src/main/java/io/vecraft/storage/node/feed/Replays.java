@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /**
@@ -215,6 +216,10 @@ public final class Replays implements AutoCloseable {
   /** What surrounds a replay. */
   private final class Hooks implements PartitionReplay.Hooks {
     private final ReplicaGroup target;
+    private final BooleanSupplier pace = linkers.activity().pace();
+
+    /** Guarded by the lock of the replay. */
+    private Optional<PartitionMerge.Offsets> seen = Optional.empty();
 
     Hooks(ReplicaGroup target) {
       this.target = target;
@@ -222,15 +227,24 @@ public final class Replays implements AutoCloseable {
 
     @Override
     public void applied() {
-      if (target.feeds().stream()
-          .map(feed -> feed.lease().state())
-          .anyMatch(state -> state.unlinkedVectors() > 0 || state.text().backlog() > 0)) {
+      var now = Optional.of(target.replay().whileStill(PartitionMerge::resumeOffsets));
+      if (!now.equals(seen)) {
+        seen = now;
+        linkers.activity().notice();
+      }
+      if (pace.getAsBoolean()
+          && target.feeds().stream()
+              .map(feed -> feed.lease().state())
+              .anyMatch(state -> state.unlinkedVectors() > 0 || state.text().backlog() > 0)) {
         linkers.announce();
       }
     }
 
     @Override
     public boolean helpToLink() {
+      if (linkers.activity().isResting()) {
+        return false;
+      }
       long end = System.nanoTime() + HELP_NANOS;
       for (Feed feed : target.feeds()) {
         ShardReplica replica = feed.replica();

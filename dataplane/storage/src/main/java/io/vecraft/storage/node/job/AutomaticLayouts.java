@@ -69,7 +69,7 @@ public final class AutomaticLayouts {
   }
 
   BackgroundLoop loop() {
-    return node.loop("layouts", INTERVAL, () -> adjust(System.nanoTime()));
+    return node.pacedLoop("layouts", INTERVAL, () -> adjust(System.nanoTime()));
   }
 
   /** One of a shard's graphs, by its position; a compaction keeps that. */

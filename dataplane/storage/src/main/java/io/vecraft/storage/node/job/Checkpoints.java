@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +28,14 @@ public final class Checkpoints {
   private final Predicate<ShardState> releasesMemory;
   private final Set<ShardId> requested = ConcurrentHashMap.newKeySet();
   private final BackgroundLoop urgent;
+  private final BooleanSupplier pace;
 
   /**
    * @param releasesMemory whether a checkpoint would release memory that the node needs
    */
   Checkpoints(NodeParts node, Predicate<ShardState> releasesMemory) {
     this.node = node;
+    this.pace = node.linkers().activity().pace();
     this.releasesMemory = releasesMemory;
     this.urgent = node.loop("urgent-checkpoint", URGENT_INTERVAL, this::writeUrgent);
   }
@@ -79,6 +82,9 @@ public final class Checkpoints {
   }
 
   private void writeUrgent() {
+    if (requested.isEmpty() && !pace.getAsBoolean()) {
+      return;
+    }
     for (ShardReplica replica : node.registry().all()) {
       long bytesMax = node.config().checkpointBytes();
       if (requested.remove(replica.shard())

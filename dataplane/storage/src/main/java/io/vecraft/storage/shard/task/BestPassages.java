@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
 
 /**
  * Chooses the passages that a hit shows: by the sum of their similarity to the query's vector and
@@ -40,6 +41,9 @@ final class BestPassages implements AutoCloseable {
   private final PassageWords words;
   private Optional<TextView> view = Optional.empty();
   private boolean hasAskedIndex;
+
+  /** The best rank scores so far. Records come the best first, so most need no work. */
+  private final PriorityQueue<Float> winners = new PriorityQueue<>();
 
   // By passage; they are reused for each record.
   private float[] similarities = new float[0];
@@ -79,7 +83,11 @@ final class BestPassages implements AutoCloseable {
   }
 
   /** The best first; none if the record's vectors are not those of its text. */
-  List<FoundPassage> in(int row) {
+  List<FoundPassage> in(int row, String id) {
+    float ofRecord = choice.getRecordScoresOrDefault(id, 0);
+    if (!mayWin(ofRecord)) {
+      return List.of();
+    }
     Optional<Spans> embedded =
         column
             .filter(_ -> state.hasVector(choice.getVector().getName(), asOf).test(row))
@@ -96,21 +104,44 @@ final class BestPassages implements AutoCloseable {
     }
     score(row, spans, isCompared);
     var found = new ArrayList<FoundPassage>();
+    int first = 0;
+    float rank = ofRecord;
     while (found.size() < choice.getLimit()) {
       int best = 0;
       for (int i = 1; i < spans.count(); i++) {
         best = sums[i] > sums[best] ? i : best;
       }
       boolean matches = isCompared || wordScores[best] > 0 || found.isEmpty();
-      if (sums[best] < 0 || (choice.getOnlyMatching() && !matches)) {
+      first = found.isEmpty() ? best : first;
+      // They keep their order within the record, so that every page is cut from the same list.
+      rank = Math.min(rank, ofRecord - Math.abs(ofRecord) * loss(best, first, isCompared));
+      if (sums[best] < 0 || (choice.getBestOfAll() > 0 && !matches) || !mayWin(rank)) {
         break;
+      }
+      winners.add(rank);
+      if (winners.size() > choice.getBestOfAll()) {
+        winners.remove();
       }
       sums[best] = -1;
       FoundPassage.Builder passage =
-          cite(metadata, spans.start(best), spans.end(best)).setWordScore(wordScores[best]);
+          cite(metadata, spans.start(best), spans.end(best)).setRankScore(rank);
       found.add((isCompared ? passage.setScore(similarities[best]) : passage).build());
     }
     return found;
+  }
+
+  private boolean mayWin(float rank) {
+    return winners.isEmpty() || winners.size() < choice.getBestOfAll() || rank > winners.element();
+  }
+
+  /** The share of the best passage's scores that another lacks, as the mean of vector and words. */
+  private float loss(int passage, int best, boolean isCompared) {
+    float ofVector =
+        !isCompared || similarities[best] == 0
+            ? 0
+            : (similarities[best] - similarities[passage]) / Math.abs(similarities[best]);
+    float byWords = wordScores[best] == 0 ? 0 : 1 - wordScores[passage] / wordScores[best];
+    return (ofVector + byWords) / (isCompared && wordScores[best] > 0 ? 2 : 1);
   }
 
   private void moveTo(int row, StoredJson metadata) {

@@ -11,6 +11,7 @@ import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
+import io.vecraft.proto.storage.FoundPassage;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.proto.storage.VersionsTask;
 import io.vecraft.storage.read.AnswerSize;
@@ -90,10 +91,11 @@ final class FetchTasks {
       }
       RecordView view = reads.view(row, include, asOf);
       limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
-      StoredRecord.Builder read = record(view, task, isCut ? cut(row, fields) : view.metadata());
-      if (best.isPresent()) {
-        read.addAllPassages(best.get().in(row));
-      }
+      List<FoundPassage> passages = best.isPresent() ? best.get().in(row, view.id()) : List.of();
+      boolean isShown = !passages.isEmpty() || task.getPassages().getBestOfAll() == 0;
+      StoredRecord.Builder read =
+          record(view, task, isCut && isShown ? cut(row, fields) : view.metadata());
+      passages.forEach(read::addPassages);
       StoredRecord record = read.build();
       if (task.getOnlyLargeCount()) {
         large.admit(view, "k");

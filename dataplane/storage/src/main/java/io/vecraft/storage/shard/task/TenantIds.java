@@ -3,6 +3,8 @@ package io.vecraft.storage.shard.task;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.proto.storage.FetchTask;
+import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.storage.read.RecordView;
@@ -39,7 +41,7 @@ public final class TenantIds {
       case FETCH ->
           stored
               .setFetch(
-                  task.getFetch().toBuilder()
+                  withStoredScores(tenant, task.getFetch())
                       .clearIds()
                       .addAllIds(stored(tenant, task.getFetch().getIdsList())))
               .build();
@@ -54,6 +56,18 @@ public final class TenantIds {
         yield task;
       }
     };
+  }
+
+  private static FetchTask.Builder withStoredScores(String tenant, FetchTask task) {
+    FetchTask.Builder stored = task.toBuilder();
+    if (task.hasPassages()) {
+      PassageChoice.Builder choice = stored.getPassagesBuilder().clearRecordScores();
+      task.getPassages()
+          .getRecordScoresMap()
+          .forEach((id, score) ->
+              choice.putRecordScores(Tenants.storedId(Optional.of(tenant), id), score));
+    }
+    return stored;
   }
 
   public static List<RecordView> shown(List<RecordView> records) {

@@ -3,6 +3,7 @@ package io.vecraft.program.cli.serve;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.common.Threads;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.program.recovery.ScratchDirectory;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
@@ -51,10 +52,14 @@ public final class Rehearsal implements AutoCloseable {
 
   private static final int WORDS = 2_000;
   private static final int TEXT_WORDS = 12;
+  private static final int DOCUMENTS = 20;
+  private static final int DOCUMENT_WORDS = 1_000;
+  private static final List<String> ENDINGS =
+      List.of(" ", " ", " the ", " of ", "s ", "ing ", ", ", ".\n", "-19 ", "’s ");
   private static final Duration LOOK = Duration.ofMillis(20);
 
   /** What the random records have in common with those of the folder. */
-  public record Shape(int dimension, boolean texts) {
+  public record Shape(int dimension, boolean texts, boolean documents) {
     private static final int DIMENSION_MIN = 32;
     private static final int DIMENSION_MAX = 1_536;
 
@@ -62,7 +67,8 @@ public final class Rehearsal implements AutoCloseable {
       int dimension = collections.stream().mapToInt(c -> c.getDimension()).max().orElse(0);
       return new Shape(
           Math.clamp(dimension, DIMENSION_MIN, DIMENSION_MAX),
-          collections.stream().anyMatch(c -> c.getTextFieldsCount() > 0));
+          collections.stream().anyMatch(c -> c.getTextFieldsCount() > 0),
+          collections.stream().anyMatch(c -> c.containsTextFields(TextFields.FILE_NAMES)));
     }
   }
 
@@ -101,7 +107,11 @@ public final class Rehearsal implements AutoCloseable {
     var config = StandaloneConfig.builder(directory).port(0).requireKeys(true);
     try (Standalone server = Standalone.start(config.build(), /* traced= */ false);
         RestClient api = client(server, directory)) {
-      fill(api, PATH, shape, () -> cancelled);
+      if (shape.documents()) {
+        fillWithDocuments(api, PATH, shape, () -> cancelled);
+      } else {
+        fill(api, PATH, shape, () -> cancelled);
+      }
     }
     // A script meets mapped checkpoints, which are read by other code than new records.
     config.warmUp(budget.dividedBy(STARTS));
@@ -155,6 +165,44 @@ public final class Rehearsal implements AutoCloseable {
       api.post(path + "/vectors", body);
     }
     api.post(path + "/vectors/count", RestClient.object().put("consistency_level", "strong"));
+  }
+
+  /** Creates a collection as the sync of a folder does. */
+  public static void fillWithDocuments(
+      RestClient api, String path, Shape shape, BooleanSupplier cancelled) {
+    ObjectNode definition = RestClient.object();
+    definition
+        .putObject("embedding")
+        .put("provider", "hashing")
+        .put("dimension", shape.dimension())
+        .put("passages", true);
+    List.of(TextFields.DEFAULT, TextFields.FILE_NAMES)
+        .forEach(definition.putObject("text_fields")::putObject);
+    api.send(RestClient.Call.of("PUT", path).body(definition));
+    Random random = new Random(1);
+    for (int id = 0; id < DOCUMENTS && !cancelled.getAsBoolean(); id++) {
+      var text = new StringBuilder();
+      for (int word = 0; word < DOCUMENT_WORDS; word++) {
+        int number = random.nextInt(1 + random.nextInt(1 + random.nextInt(WORDS * 10)));
+        new SplittableRandom(number).ints(3 + number % 7, 'a', 'z').forEach(text::appendCodePoint);
+        text.append(ENDINGS.get(random.nextInt(ENDINGS.size())));
+      }
+      ObjectNode body = RestClient.object();
+      body.putArray("vectors")
+          .addObject()
+          .put("text", text.toString())
+          .put("embed_later", id == 0)
+          .putObject("metadata")
+          .putObject("sync")
+          .put("names", "file " + id);
+      api.post(path + "/vectors", body);
+    }
+    api.post(
+        path + "/search",
+        RestClient.object()
+            .put("text", "a question")
+            .put("by_passage", true)
+            .put("consistency_level", "strong"));
   }
 
   /** The floats of a vector, which JSON has in Base64. */

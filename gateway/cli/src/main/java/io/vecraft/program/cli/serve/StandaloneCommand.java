@@ -176,6 +176,9 @@ public final class StandaloneCommand implements Callable<Integer> {
     if (at.isPresent()) {
       return showPast(config, out);
     }
+    if (exitWhenUnused) {
+      config.models().preload();
+    }
     var opened = new CloseStack();
     Standalone server = Standalone.start(config);
     var address = new EndpointFile(config.dataDirectory());
