@@ -1,4 +1,4 @@
-# Exports the collection of small.yaml to a volume every night; docs/runbook.md describes what an export keeps. Needs a key:
+# Exports the collection of small.yaml to a volume every night; docs/operations/runbook.md describes what an export keeps. Needs a key:
 #   kubectl create secret generic backup-key --from-literal=key=$(./vecraft key create backup --grant read)
 apiVersion: v1
 kind: PersistentVolumeClaim

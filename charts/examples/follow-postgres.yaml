@@ -1,5 +1,5 @@
 # Follows the table products into the cluster of small.yaml. The Secret shop-app has the URL of PostgreSQL, with its
-# password, in the entry uri; CloudNativePG makes such a Secret. Prepare PostgreSQL as docs/postgres.md says:
+# password, in the entry uri; CloudNativePG makes such a Secret. Prepare PostgreSQL as docs/guides/postgres.md says:
 # until then the follower exits, and its log has the SQL for what is missing.
 apiVersion: vecraft.io/v1alpha1
 kind: Collection

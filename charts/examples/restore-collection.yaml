@@ -1,4 +1,4 @@
-# Copies a collection of an earlier moment from the cluster's archive into the cluster, beside the collection of today; docs/runbook.md
+# Copies a collection of an earlier moment from the cluster's archive into the cluster, beside the collection of today; docs/operations/runbook.md
 # describes it. Replace the URL, the moment and the names. The first key may be replaced by one with the grant admin.
 apiVersion: batch/v1
 kind: Job

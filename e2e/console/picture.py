@@ -24,10 +24,10 @@ ROOT = Path(__file__).resolve().parents[2]
 MODEL = "Xenova/all-MiniLM-L6-v2"
 QUESTION = "bring back records that were deleted by mistake"
 TOPICS = {
-    "searching": ["search", "query", "filters", "text", "vector-search", "consistency"],
+    "searching": ["search", "query", "filters", "text-fields", "vector-search", "consistency"],
     "writing": ["writing", "importing", "collections"],
     "access": ["access", "credentials", "tenants", "audit"],
-    "operations": ["recovery", "runbook", "operations", "storage"],
+    "operations": ["recovery", "runbook", "server", "storage"],
 }
 
 
@@ -42,7 +42,7 @@ def prose(markdown: str) -> str:
 def sections() -> Iterator[dict[str, Any]]:
     for topic, pages in TOPICS.items():
         for page in pages:
-            manual = (ROOT / "docs" / f"{page}.md").read_text(encoding="utf-8")
+            manual = next(ROOT.glob(f"docs/*/{page}.md")).read_text(encoding="utf-8")
             parts = re.split(r"^#{2,3} (.+)$", manual, flags=re.MULTILINE)
             for number, (title, body) in enumerate(zip(parts[1::2], parts[2::2], strict=True), 1):
                 if len(text := prose(body)) > 80:

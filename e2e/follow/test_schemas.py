@@ -87,7 +87,7 @@ def test_the_recipe_of_the_manual_for_a_record_of_several_tables(shop):
             id int PRIMARY KEY, title text, category_id int REFERENCES categories);
         INSERT INTO categories VALUES (1, 'shoes'), (2, 'hats');
         INSERT INTO products VALUES (1, 'red', 1), (2, 'blue', NULL)""")
-    [recipe] = re.findall(r"```sql\n(.*?)```", (HOME / "docs/postgres.md").read_text(), re.S)
+    [recipe] = re.findall(r"```sql\n(.*?)```", (HOME / "docs/guides/postgres.md").read_text(), re.S)
     shop.sql(recipe)
     shop.follow(table="product_search")
     joined = """(SELECT p.id, title, name AS category

@@ -1,4 +1,4 @@
-"""Runs the tasks of docs/access.md as they are written, on a server that requires keys."""
+"""Runs the tasks of docs/operations/access.md as they are written, on a server that requires keys."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def test_the_tasks_of_access(program: Program) -> None:
     reader.variables["VECRAFT_API_KEY"] = (program.directory / "data/admin.key").read_text().strip()
 
     # That task needs an identity provider, and has a separate test.
-    printed = follow("access.md", reader, without="Single sign-on")
+    printed = follow("operations/access.md", reader, without="Single sign-on")
 
     team = printed["A team with roles"]
     assert re.search(r"^on +log-web\nallows +records.write$", team, re.MULTILINE)

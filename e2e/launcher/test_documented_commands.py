@@ -1,4 +1,4 @@
-"""Runs every command of docs/recovery.md, cli.md and importing.md as it is written, in order.
+"""Runs every command of docs/operations/recovery.md, cli.md and importing.md as it is written, in order.
 
 A section that has no scene below is followed all the same, and its commands must succeed. A scene
 prepares what the text assumes and checks the results.
@@ -25,7 +25,7 @@ import httpx
 from pages import Command, Reader, sections, text_of
 from program import HOME, Program, Server, until
 
-PAGES = ("recovery.md", "cli.md", "importing.md")
+PAGES = ("operations/recovery.md", "reference/cli.md", "guides/importing.md")
 S3_KEY, S3_SECRET = "docs-test", "docs-test-secret"
 ORIGINAL = {
     "41": {"text": "a letter about the weather", "year": 2025},
@@ -394,15 +394,15 @@ def follow(page: str, session: Session) -> None:
 
 
 def test_recovery(program: Program) -> None:
-    follow("recovery.md", Session(program))
+    follow("operations/recovery.md", Session(program))
 
 
 def test_command_line(program: Program) -> None:
     session = Session(program)
     session.use(program.serve("--data", "data"))
     session.variables["COLUMNS"] = None
-    follow("cli.md", session)
-    follow("importing.md", session)
+    follow("reference/cli.md", session)
+    follow("guides/importing.md", session)
 
 
 def test_every_scene_has_its_section() -> None:
@@ -419,13 +419,13 @@ def offered(program: Program, *group: str) -> set[str]:
 
 
 def test_the_table_of_commands_is_complete_and_true(program: Program) -> None:
-    documented = set(re.findall(r"^###? ([a-z].*)", text_of("cli-reference.md"), re.M))
+    documented = set(re.findall(r"^###? ([a-z].*)", text_of("reference/cli-reference.md"), re.M))
     commands = offered(program)
     for name in sorted(commands):
         commands |= offered(program, name)
     assert documented == commands
 
-    guide = text_of("cli.md").partition("| task | commands |")[2].partition("\n## ")[0]
+    guide = text_of("reference/cli.md").partition("| task | commands |")[2].partition("\n## ")[0]
     launcher = (HOME / "vecraft").read_text()
     of_launcher = set(re.findall(r"^  (build|image|package|test[\w-]*)\)$", launcher, re.M))
     assert set(re.findall(r"`(.*?)`", guide)) - commands - of_launcher == set()

@@ -51,7 +51,7 @@ def test_collections_writing_search_and_consistency(
     reader.placeholders["localhost:8750"] = shared_server.endpoint.removeprefix("http://")
     reader.variables["VECRAFT_ENDPOINT"] = shared_server.endpoint
 
-    printed = follow("collections.md", reader)
+    printed = follow("reference/collections.md", reader)
     assert "title" in printed["Change, swap and drop"]
     assert shared_server.call("GET", BOOKS)["schema"] == {"year": "integer", "title": "keyword"}
     assert re.search(r"^films +films-2", printed["Aliases"], re.MULTILINE)
@@ -62,16 +62,16 @@ def test_collections_writing_search_and_consistency(
     for name in ("films-1", "films-2", "sessions"):
         shared_server.call("DELETE", f"/v1/collections/{name}")
 
-    printed = follow("writing.md", reader)
+    printed = follow("reference/writing.md", reader)
     assert ids(printed["Upserts"]) == ["dune", "emma"]
     assert ids(printed["Named vectors"]) == ["sand"]
     shared_server.call("DELETE", "/v1/collections/articles")
     assert matching(shared_server, BOOKS) == {"dune": {"year": 1965}, "solaris": {}}
 
-    assert ids(follow("vector-search.md", reader)["Vector search"]) == ["dune", "solaris"]
+    assert ids(follow("concepts/vector-search.md", reader)["Vector search"]) == ["dune", "solaris"]
     assert shared_server.call("GET", BOOKS)["index"]["layout"] == "fast"
 
-    printed = follow("consistency.md", reader)
+    printed = follow("concepts/consistency.md", reader)
     assert ids(printed["Levels"]) == ["dune", "solaris"]
     assert {"as_of", "staleness_ms"} <= set(json.loads(printed["Levels"])["consistency_info"])
     assert "1965" in printed["The past"]
@@ -85,7 +85,7 @@ def test_tenants(program: Program, shared_server: Server) -> None:
     reader.placeholders["localhost:8750"] = shared_server.endpoint.removeprefix("http://")
     reader.variables["VECRAFT_ENDPOINT"] = shared_server.endpoint
 
-    printed = follow("tenants.md", reader)
+    printed = follow("guides/tenants.md", reader)
     assert re.search(r"^acme +1\nglobex +1", printed["Tenants"], re.MULTILINE)
     assert "Deleted 1 record of tenant globex" in printed["List, count, export and delete"]
     assert list(matching(shared_server, "/v1/collections/globex")) == ["1"]
@@ -98,13 +98,13 @@ def test_shards(program: Program, shared_server: Server) -> None:
     reader.variables["VECRAFT_ENDPOINT"] = shared_server.endpoint
     papers = "/v1/collections/papers"
 
-    assert "split in the background" in follow("shards.md", reader)["Split on request"]
+    assert "split in the background" in follow("concepts/shards.md", reader)["Split on request"]
     until(lambda: len(shared_server.call("GET", papers)["shard_states"]) == 4, "four shards")
     shared_server.call("DELETE", papers)
 
 
 def test_filters(shared_server: Server) -> None:
-    text = text_of("filters.md")
+    text = text_of("reference/filters.md")
     # In the order of the table of names.
     names = [{"a": {"b": 7}}, {"a.b": 7}, {"a\\b": 7}, {"$cost": 7}, {"@id": 7}, {'5"': 7}, {"": 7}]
     stored = {f"name-{row}": metadata for row, metadata in enumerate(names)} | {

@@ -1,4 +1,4 @@
-"""Holds docs/limits.md against the limits that a server with default settings reports."""
+"""Holds docs/reference/limits.md against the limits that a server with default settings reports."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def test_every_limit_is_on_the_page_once_with_its_default(shared_server: Server)
     reported = [(flag, int(float(value))) for flag, value in SAMPLE.findall(metrics)]
     documented = [
         (flag, int(number.replace(",", "")) * UNITS[unit])
-        for flag, number, unit in ROW.findall(text_of("limits.md"))
+        for flag, number, unit in ROW.findall(text_of("reference/limits.md"))
     ]
     assert reported
     assert sorted(documented) == sorted(reported)

@@ -1,4 +1,4 @@
-"""The official MCP client against `/mcp` and against `vecraft mcp`, as docs/agents.md has them."""
+"""The official MCP client against `/mcp` and against `vecraft mcp`, as docs/guides/agents.md has them."""
 
 from __future__ import annotations
 
@@ -101,7 +101,7 @@ def test_the_options_bind_the_model(shared_server: Server, program: Program) -> 
 
 
 def test_the_documented_program(shared_server: Server, capsys: pytest.CaptureFixture[str]) -> None:
-    [code] = re.findall(r"```python\n(.*?)```", text_of("agents.md"), re.DOTALL)
+    [code] = re.findall(r"```python\n(.*?)```", text_of("guides/agents.md"), re.DOTALL)
     exec(code.replace("http://localhost:8750", shared_server.endpoint), {})
     assert "Cats sleep all day" in capsys.readouterr().out
 

@@ -1,4 +1,4 @@
-"""The task "Single sign-on" of docs/access.md, with the OpenID provider oidc-provider from npm."""
+"""The task "Single sign-on" of docs/operations/access.md, with the OpenID provider oidc-provider from npm."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def provider(tmp_path: Path) -> Iterator[Provider]:
 
 
 def steps() -> list[Command]:
-    section = text_of("access.md").split("\n## Single sign-on\n")[1].split("\n## ")[0]
+    section = text_of("operations/access.md").split("\n## Single sign-on\n")[1].split("\n## ")[0]
     blocks = re.findall(r"^ *```bash\n(.*?)^ *```", section, re.DOTALL | re.MULTILINE)
     return [Command(textwrap.dedent(block)) for block in blocks]
 

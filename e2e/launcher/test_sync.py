@@ -122,7 +122,7 @@ def test_the_manuals_reader_finds_the_words_of_a_scan(program, tmp_path):
     ImageDraw.Draw(scan).text((20, 30), "Boiler warranty", font_size=48)
     (tmp_path / "scans").mkdir()
     scan.save(tmp_path / "scans/-first page.png")
-    [command] = re.findall(r"\./vecraft (sync .*tesseract.*)", (HOME / "docs/files.md").read_text())
+    [command] = re.findall(r"\./vecraft (sync .*tesseract.*)", (HOME / "docs/guides/files.md").read_text())
     server = program.serve("--data", "data")
     server.run(*shlex.split(command), env=PYTHON)
     assert "Boiler **warranty**" in server.run("search", "docs", "warranty").stdout
@@ -158,7 +158,7 @@ def test_of_500_files_only_changed_passages_are_embedded_again(
 ) -> None:
     """The files are this project's pages and sources. With -s it prints its figures."""
     url, embedded = service
-    pages = sorted(HOME.glob("docs/*.md"))
+    pages = sorted(HOME.glob("docs/*/*.md"))
     for file in [*pages, *sorted(HOME.glob("*/*/src/main/**/*.java"))][:500]:
         copy = tmp_path / "book" / file.relative_to(HOME)
         copy.parent.mkdir(parents=True, exist_ok=True)

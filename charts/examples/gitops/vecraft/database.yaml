@@ -1,4 +1,4 @@
-# A database that comes back by itself after the loss of its namespace. docs/gitops.md explains it.
+# A database that comes back by itself after the loss of its namespace. docs/operations/gitops.md explains it.
 # It fits on one machine. For production, remove the sizes: the defaults have no single point of failure.
 apiVersion: vecraft.io/v1alpha1
 kind: VecraftCluster

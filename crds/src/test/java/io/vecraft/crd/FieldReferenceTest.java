@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generates docs/kubernetes-fields.md from the definitions of the custom resources; {@code
+ * Generates docs/reference/kubernetes-fields.md from the definitions of the custom resources; {@code
  * -Dvecraft.update=true} writes it.
  */
 class FieldReferenceTest {
   private static final Path DEFINITIONS = Path.of("target/classes/META-INF/fabric8");
-  private static final Path PAGE = Path.of("../docs/kubernetes-fields.md");
+  private static final Path PAGE = Path.of("../docs/reference/kubernetes-fields.md");
   private static final String INTRODUCTION =
       """
       # Fields of the custom resources

@@ -102,7 +102,7 @@ class ClusterDiskUseTest {
       if (archived) {
         awaitCleaned(rest, last);
         recordBytes = day == 0 ? bytes(archive().toFile()) / RECORDS : recordBytes;
-        // docs/recovery.md, "What the archive keeps".
+        // docs/operations/recovery.md, "What the archive keeps".
         assertWithin(archive(), recordBytes * (2 * RECORDS + (WINDOW_DAYS + 4) * WRITTEN_PER_DAY));
       }
       if (day > 0) {
@@ -118,13 +118,13 @@ class ClusterDiskUseTest {
   private static void checkNodes(LocalCluster cluster) {
     Path data = cluster.directory().resolve("data");
     for (LocalProcess journal : SmallCluster.processes(cluster, "journal")) {
-      // docs/cluster.md, "The journal's disk".
+      // docs/operations/cluster.md, "The journal's disk".
       for (File folder : data.resolve(journal.name()).toFile().listFiles(File::isDirectory)) {
         boolean consensus = folder.getName().equals("raft");
         assertWithin(folder.toPath(), consensus ? JOURNAL_BYTES / 4 : KEEP_BYTES + SEGMENT_BYTES);
       }
     }
-    // docs/storage.md, "Checkpoints": two checkpoints, in which a third of the versions may be old.
+    // docs/concepts/storage.md, "Checkpoints": two checkpoints, in which a third of the versions may be old.
     int version = 108 + 14 + "r1399{\"text\":\"\"}".length() + TEXT + 4 * 2 + 8 * LINKS + 6 + 24;
     for (LocalProcess storage : SmallCluster.processes(cluster, "storage")) {
       assertWithin(data.resolve(storage.name()), 3L * (RECORDS + WRITTEN_PER_DAY) * version);

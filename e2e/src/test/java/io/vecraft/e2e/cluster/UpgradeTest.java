@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A cluster of a release is upgraded one process after the other, while clients write and read.
  * Whenever a process that serves reads is replaced, every kind of read has its former answer. In
- * each state the cluster does what docs/upgrading.md says.
+ * each state the cluster does what docs/operations/upgrading.md says.
  *
  * <p>A gateway that fails at one process asks another, so only a role whose processes are all old
  * or all new shows a fault for certain. The two orders contain each such combination of query

@@ -53,7 +53,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Dependencies between the folders go one way: the diagram of docs/architecture.md. */
+/** Dependencies between the folders go one way: the diagram of docs/concepts/architecture.md. */
 class ArchitectureTest {
   private static final String NODE = "io.vecraft.storage.node.";
   private static final String SHARD = "io.vecraft.storage.shard.";

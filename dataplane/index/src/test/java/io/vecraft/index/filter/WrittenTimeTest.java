@@ -23,7 +23,7 @@ class WrittenTimeTest {
 
   @Test
   void allExamplesOfTheManualAreOneInstant() throws IOException {
-    String page = Files.readString(Path.of("../../docs/filters.md"));
+    String page = Files.readString(Path.of("../../docs/reference/filters.md"));
     int from = page.indexOf("| printed by |");
     List<String> examples =
         Pattern.compile("`([^`]+)`")

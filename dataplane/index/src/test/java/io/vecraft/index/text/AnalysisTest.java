@@ -93,7 +93,7 @@ class AnalysisTest {
 
   @Test
   void theDocsHaveTheRealTermsAndLanguages() throws IOException {
-    String page = Files.readString(Path.of("../../docs/text.md"));
+    String page = Files.readString(Path.of("../../docs/reference/text-fields.md"));
     assertThat(Analysis.languages()).allMatch(language -> page.contains("`" + language + "`"));
     String section = page.substring(page.indexOf("## Terms"), page.indexOf("## Languages"));
     List<String> examples = section.lines().filter(line -> line.endsWith("` |")).toList();

@@ -53,7 +53,7 @@ final class QuickstartCommand implements Callable<Integer> {
   /** The guide for users. With the references, a model would take a minute on two cores. */
   private static final Pattern PAGES =
       Pattern.compile(
-          "README\\.md|docs/(getting-started|collections|writing|search|models|consistency|recovery)\\.md");
+          "README\\.md|docs/[a-z]+/(your-vectors|collections|writing|search|models|consistency|recovery)\\.md");
 
   /** On a busy machine a model needs several attempts for a batch, each of which gets further. */
   private static final Duration INDEX_PATIENCE = Duration.ofMinutes(10);

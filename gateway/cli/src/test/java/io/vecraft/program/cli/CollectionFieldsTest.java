@@ -311,10 +311,10 @@ class CollectionFieldsTest {
   @MethodSource("fields")
   void theManualHasARowForAField(Sample sample) throws IOException {
     List<String> rows =
-        Files.readAllLines(Path.of("../../docs/collections.md")).stream()
+        Files.readAllLines(Path.of("../../docs/reference/collections.md")).stream()
             .filter(line -> line.matches("\\|[^|]*`" + sample.path() + "`.*"))
             .toList();
-    assertThat(rows).as("rows of %s in docs/collections.md", sample.path()).hasSize(1);
+    assertThat(rows).as("rows of %s in docs/reference/collections.md", sample.path()).hasSize(1);
     assertThat(rows.getFirst().endsWith("| no |"))
         .as("whether this row says that the field is fixed: %s", rows.getFirst())
         .isEqualTo(!sample.changeable());

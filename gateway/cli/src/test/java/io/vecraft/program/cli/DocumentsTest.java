@@ -43,7 +43,7 @@ class DocumentsTest {
           "test-kubernetes");
 
   static List<Path> pages() throws IOException {
-    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(
               Stream.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")),
               docs.filter(p -> p.toString().endsWith(".md")).sorted())
@@ -128,18 +128,18 @@ class DocumentsTest {
 
   @Test
   void everyPackageIsOnTheCodeMap() throws IOException {
-    String map = Files.readString(ROOT.resolve("docs/code-map.md"));
+    String map = Files.readString(ROOT.resolve("docs/development/code-map.md"));
     Set<String> absent = new TreeSet<>();
     for (String module : List.of("journal", "dataplane", "gateway", "crds", "operator")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
         files
             .filter(f -> f.toString().contains("/src/main/java/") && f.toString().endsWith(".java"))
             .map(f -> ROOT.relativize(f.getParent()).toString())
-            .filter(directory -> !map.contains("(../" + directory))
+            .filter(directory -> !map.contains("(../../" + directory))
             .forEach(absent::add);
       }
     }
-    assertThat(absent).as("packages that docs/code-map.md does not lead to").isEmpty();
+    assertThat(absent).as("packages that docs/development/code-map.md does not lead to").isEmpty();
   }
 
   private static Path root() {

@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * The fields of one object of a request, each defined once. A table reads the object into
  * parameters of type {@code P}, checks gRPC messages through {@link MessageFields}, and is the
- * source of the object's schema in the OpenAPI document and of its part of docs/rest.md.
+ * source of the object's schema in the OpenAPI document and of its part of docs/reference/rest.md.
  *
  * <p>Immutable: the methods that define a table return a new one. A table in the class of its
  * parameters is built by the first request that needs it, not while the server starts.

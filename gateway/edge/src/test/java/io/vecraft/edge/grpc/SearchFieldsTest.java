@@ -77,7 +77,7 @@ class SearchFieldsTest {
               new Sample("'include': ['metadata', 'vector']", "'include_vector': true")));
 
   /** The pages of the manual that say what the fields mean. */
-  private static final List<String> PAGES = List.of("search.md", "consistency.md");
+  private static final List<String> PAGES = List.of("guides/search.md", "concepts/consistency.md");
 
   private static JsonNode schemas;
 
@@ -152,7 +152,7 @@ class SearchFieldsTest {
     }
     assertThat(fields())
         .filteredOn(field -> !manual.toString().contains("`" + field + "`"))
-        .as("fields that docs/search.md lacks")
+        .as("fields that docs/guides/search.md lacks")
         .isEmpty();
   }
 

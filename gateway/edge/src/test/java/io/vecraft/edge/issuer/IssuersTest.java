@@ -481,7 +481,7 @@ class IssuersTest {
 
   @Test
   void theDocsListEveryField() throws IOException {
-    String page = Files.readString(Path.of("../../docs/issuers.md"));
+    String page = Files.readString(Path.of("../../docs/operations/issuers.md"));
     assertThat(IssuerFile.FIELDS).allSatisfy(field -> assertThat(page).contains("| `" + field));
   }
 }

@@ -29,7 +29,7 @@ class ProvidersTest {
 
   /** The entry under a heading, with the additions of its text that begin with a field. */
   private Issuers documented(String provider, String... additions) throws IOException {
-    String page = Files.readString(Path.of("../../docs/issuers.md"));
+    String page = Files.readString(Path.of("../../docs/operations/issuers.md"));
     Matcher section =
         Pattern.compile("(?s)### " + provider + "\n\n```json\n(.*?)```(.*?)\n#").matcher(page);
     assertThat(section.find()).isTrue();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The document and the code say the same, in both directions. With {@code -Dvecraft.update=true}
- * the test writes openapi.json and docs/rest.md.
+ * the test writes openapi.json and docs/reference/rest.md.
  */
 class OpenApiTest {
   private static final Set<ErrorCode> INTERNAL = Set.of(ErrorCode.MOVED, ErrorCode.NOT_LEADER);
@@ -125,7 +125,7 @@ class OpenApiTest {
 
   @Test
   void theReferencePageIsCurrent() throws IOException {
-    assertCurrent(Path.of("../../docs/rest.md"), RestPage.of(GENERATED));
+    assertCurrent(Path.of("../../docs/reference/rest.md"), RestPage.of(GENERATED));
   }
 
   private static void assertCurrent(Path file, String text) throws IOException {

@@ -85,7 +85,7 @@ final class Table {
       throw new UsageException(
           "--table: the database has no table "
               + mapping.table()
-              + "; a view cannot be followed, but docs/postgres.md shows how to join tables");
+              + "; a view cannot be followed, but docs/guides/postgres.md shows how to join tables");
     }
     name =
         sql.text(

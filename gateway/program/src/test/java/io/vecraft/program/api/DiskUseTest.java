@@ -96,7 +96,7 @@ class DiskUseTest {
    */
   private static long promisedOfShards() {
     int metadata = "{\"n\":12345,\"text\":\"\"}".length() + TEXT;
-    // The formula of the layout compact in docs/sizing.md.
+    // The formula of the layout compact in docs/operations/sizing.md.
     int version = 108 + 14 + "r999".length() + metadata + 4 * DIMENSION + 8 * LINKS + 6 + 24;
     double versions = (RECORDS + WRITTEN_PER_STEP) / (1 - CLEANUP.compaction().share());
     return (long) (2 * versions * version);
@@ -104,7 +104,7 @@ class DiskUseTest {
 
   /**
    * Twice the data, what was written in the window and the four days before it, and all
-   * transactions: see "What the archive keeps" in docs/recovery.md.
+   * transactions: see "What the archive keeps" in docs/operations/recovery.md.
    *
    * @param record bytes of a record in the archive
    */

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The operators of filters through a server, among them every row of the page on filters. */
 class FilterApiTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Path PAGE = Path.of("../../docs/filters.md");
+  private static final Path PAGE = Path.of("../../docs/reference/filters.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
   /** Each id is one letter. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a shard takes, against the formula of docs/sizing.md. Prints the figures; {@code
+ * What a shard takes, against the formula of docs/operations/sizing.md. Prints the figures; {@code
  * -Dvecraft.memory.records=200000} for those of the page.
  */
 @Tag("disk")
@@ -164,7 +164,7 @@ class MemoryUseTest {
     return used;
   }
 
-  /** The formula of docs/sizing.md, for versions that all have vectors of their own. */
+  /** The formula of docs/operations/sizing.md, for versions that all have vectors of their own. */
   private static long formula(long versions, long payload, boolean codes) {
     long version = 40 + 4;
     long id = 64;

@@ -242,7 +242,7 @@ class NamedVectorsTest {
     assertThat(contents.all()).extracting(file -> file.name()).doesNotHaveDuplicates();
   }
 
-  /** The formula of docs/sizing.md. */
+  /** The formula of docs/operations/sizing.md. */
   @Test
   void memoryIsWithinTheFormula() {
     int records = 3_000;

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     name = "bench",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Measure this machine: what docs/benchmarks.md reports.",
+    description = "Measure this machine: what docs/reference/benchmarks.md reports.",
     subcommands = {
       BenchFolderCommand.class,
       BenchMillionCommand.class,
