@@ -50,7 +50,7 @@
 
   <properties>
     <!-- The version of everything: program, packages and clients. -->
-    <revision>0.1.0</revision>
+    <revision>0.5.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -53,8 +53,7 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
       # The newest PostgreSQL and MinIO come from conda-forge.
-      - if: matrix.tier != '--ci'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
       # Root cuts networks, fills disks and makes a Debian without Java.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run ${{ matrix.tier }}

@@ -1,4 +1,4 @@
-"""The examples of docs/guides/integrations.md. Nothing in them is replaced but the server's address."""
+"""The examples of integrations.md. Nothing in them is replaced but the server's address."""
 
 from __future__ import annotations
 
@@ -37,7 +37,9 @@ class Page:
 
     @staticmethod
     def _example(title: str) -> re.Match[str]:
-        section = text_of("guides/integrations.md").partition(f"\n## {title}\n")[2].partition("\n## ")[0]
+        section = (
+            text_of("guides/integrations.md").partition(f"\n## {title}\n")[2].partition("\n## ")[0]
+        )
         (found,) = EXAMPLE.finditer(section)
         return found
 

@@ -1,4 +1,4 @@
-"""Runs the tasks of docs/operations/access.md as they are written, on a server that requires keys."""
+"""Runs the tasks of access.md as they are written, on a server that requires keys."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs every command of docs/operations/recovery.md, cli.md and importing.md as it is written, in order.
+"""Runs every command of recovery.md, cli.md and importing.md as it is written, in order.
 
 A section that has no scene below is followed all the same, and its commands must succeed. A scene
 prepares what the text assumes and checks the results.

@@ -25,7 +25,7 @@ def follow(page: str, reader: Reader, without: str = "") -> dict[str, str]:
     text = text_of(page)
     for block in BLOCK.finditer(text):
         title = re.findall(r"^#+ (.*)", BLOCK.sub("", text[: block.start()]), re.MULTILINE)[-1]
-        if title == without:
+        if title == without or block[1] == "mermaid":
             continue
         assert block[1] == "bash", f"{page}: no test runs this block:\n{block[0]}"
         assert "curl" not in block[2] or "localhost:8750" in block[2], block[0]

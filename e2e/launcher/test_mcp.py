@@ -1,4 +1,4 @@
-"""The official MCP client against `/mcp` and against `vecraft mcp`, as docs/guides/agents.md has them."""
+"""The official MCP client against `/mcp` and against `vecraft mcp`, as agents.md has them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The task "Single sign-on" of docs/operations/access.md, with the OpenID provider oidc-provider from npm."""
+"""The task "Single sign-on" of access.md, with the OpenID provider oidc-provider from npm."""
 
 from __future__ import annotations
 

@@ -26,6 +26,8 @@ from vecraft.langchain import VecraftRetriever, VecraftVectorStore
 from program import HOME, LAUNCHER, TIMEOUT_S, Program, Server, until
 from test_mcp import call
 
+#: The mock service fails while this is among its texts.
+OUTAGE = "outage"
 PYTHON = {"VECRAFT_PYTHON": sys.executable}
 FILLER = "".join(f"The committee met on day {n} and took no decision.\n\n" for n in range(60))
 
@@ -59,6 +61,9 @@ def test_a_folder_is_synced_and_each_interface_shows_its_passages(
         found = VecraftRetriever(store=store, k=1, passages=2).invoke("boiler")
         assert [one.page_content for one in found] == [best["text"], second["text"]]
         assert found[0].metadata["_line"] == best["line"]
+        [one] = VecraftRetriever(store=store, k=1, by_passage=True).invoke("boiler")
+        assert one.page_content == best["text"]
+        assert not VecraftRetriever(store=store, by_passage=True, score_threshold=0.9).invoke("owl")
         db.drop("synced")
 
 
@@ -89,28 +94,33 @@ def test_watch_follows_a_tenants_folder_and_ends_with_its_command(
         watch.communicate(timeout=TIMEOUT_S)
 
 
-def test_an_agent_gets_a_folder_that_is_followed_and_never_written(program, tmp_path):
+@pytest.mark.parametrize("model", [[], ["--embedding", "english"]])
+def test_an_agent_gets_a_folder_that_is_followed_and_never_written(program, tmp_path, model):
     notes = tmp_path / "notes"
     notes.mkdir()
     (notes / "heat.md").write_text(FILLER + "# Heating\nThe boiler is serviced in October.")
     assert "vecraft mcp --files" in program.run("mcp", "notes", code=2).stderr
     environment = program.environment(PYTHON | {"XDG_CACHE_HOME": str(tmp_path / "cache")})
+    environment.setdefault("HF_HOME", str(Path.home() / ".cache/huggingface"))
     command = StdioServerParameters(
-        command=str(LAUNCHER), args=["mcp", "--files", str(notes)], env=environment
+        command=str(LAUNCHER), args=["mcp", "--files", str(notes), *model], env=environment
     )
 
-    async def found(client, text):
+    async def found(client, text, file):
         while True:
             answer = await client.call_tool("search", {"collection": "files", "text": text})
-            if len(answer.content) == 1 and (hits := json.loads(answer.content[0].text)["results"]):
+            hits = json.loads(answer.content[0].text)["results"]
+            if len(answer.content) == 1 and hits and hits[0]["id"] == f"notes/{file}":
                 return hits[0]
             await asyncio.sleep(0.2)
 
     async def ask():
         async with Client(command, mode="legacy") as client:
-            assert (await found(client, "boiler"))["passages"][0]["heading"] == "Heating"
+            assert (await found(client, "boiler", "heat.md"))["passages"][0]["heading"] == "Heating"
             (notes / "new.txt").write_text("Parking permits")
-            assert (await found(client, "parking"))["id"] == "notes/new.txt"
+            await found(client, "parking", "new.txt")
+            if model:
+                await found(client, "car garage", "new.txt")
 
     asyncio.run(asyncio.wait_for(ask(), TIMEOUT_S))
     assert {file.name for file in notes.iterdir()} == {"heat.md", "new.txt"}
@@ -122,7 +132,9 @@ def test_the_manuals_reader_finds_the_words_of_a_scan(program, tmp_path):
     ImageDraw.Draw(scan).text((20, 30), "Boiler warranty", font_size=48)
     (tmp_path / "scans").mkdir()
     scan.save(tmp_path / "scans/-first page.png")
-    [command] = re.findall(r"\./vecraft (sync .*tesseract.*)", (HOME / "docs/guides/files.md").read_text())
+    [command] = re.findall(
+        r"\./vecraft (sync .*tesseract.*)", (HOME / "docs/guides/files.md").read_text()
+    )
     server = program.serve("--data", "data")
     server.run(*shlex.split(command), env=PYTHON)
     assert "Boiler **warranty**" in server.run("search", "docs", "warranty").stdout
@@ -136,6 +148,9 @@ def service() -> Iterator[tuple[str, list[str]]]:
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             texts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["input"]
+            if OUTAGE in embedded:
+                self.send_error(503)
+                return
             embedded.extend(texts)
             vectors = ([b - 127.5 for b in zlib.crc32(t.encode()).to_bytes(4)] for t in texts)
             data = [{"index": i, "embedding": vector} for i, vector in enumerate(vectors)]
@@ -183,7 +198,7 @@ def test_of_500_files_only_changed_passages_are_embedded_again(
     # After a restart no cache can answer for the stored vectors.
     server.stop()
     server = program.serve("--data", "data", "--embedding-url", url)
-    *edited, renamed, deleted = (tmp_path / "book/docs" / page.name for page in pages[:5])
+    *edited, renamed, deleted = (tmp_path / "book" / page.relative_to(HOME) for page in pages[:5])
     for file in edited:
         lines = file.read_text().splitlines(keepends=True)
         lines.insert(len(lines) // 2, "This sentence is new.\n")
@@ -196,3 +211,25 @@ def test_of_500_files_only_changed_passages_are_embedded_again(
     [sample] = set(embedded) - new
     assert sample in moved.read_text() and len(embedded) == len(new) + 1 and 3 <= len(new) <= 15
     assert sync().startswith("0 added, 0 changed, 0 removed, 499 unchanged") and not embedded
+
+
+def test_words_come_first_and_vectors_follow_after_a_kill(program, tmp_path, service):
+    url, embedded = service
+    (tmp_path / "book").mkdir()
+    server = program.serve("--data", "data", "--embedding-url", url)
+    with vecraft.connect(server.endpoint) as db:
+        model = {"provider": "openai", "url": url, "model": "mock", "dimension": 4}
+        docs = db.create_collection("docs", embedding=model, passages=True)
+        embedded[:] = [OUTAGE]
+        for text in ("The first boiler", "The second boiler"):
+            (tmp_path / "book/heat.txt").write_text(text)
+            docs.sync(tmp_path / "book", wait=False)
+        assert docs.search_passages("boiler", mode="text")[0].text == text
+        assert docs.info().vectors_pending["records"] == 1
+    server.kill()
+    embedded.clear()
+    with vecraft.connect(program.serve("--data", "data", "--embedding-url", url).endpoint) as db:
+        docs = db.collection("docs")
+        assert docs.sync(tmp_path / "book").unchanged == ["heat.txt"]
+        assert embedded == [text] and not docs.info().vectors_pending
+        assert docs.search_passages(text, score_threshold=0.99)[0].id == "book/heat.txt"

@@ -1,4 +1,4 @@
-"""Builds Vecraft and runs one tier of its tests; docs/development/testing.md describes the tiers."""
+"""Builds Vecraft and runs one tier of its tests; testing.md describes the tiers."""
 
 from __future__ import annotations
 

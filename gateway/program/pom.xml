@@ -21,7 +21,7 @@
   <build>
     <finalName>vecraft-program</finalName>
     <plugins>
-      <!-- A build of an older commit may have left classes here, which would hide those of the other modules. -->
+      <!-- A build of an older commit may have left classes and jars here, which would hide those of the other modules. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -32,10 +32,34 @@
             <goals><goal>clean</goal></goals>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets><fileset><directory>${project.build.outputDirectory}</directory></fileset></filesets>
+              <filesets>
+                <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                <fileset>
+                  <directory>${project.build.directory}/dist/lib</directory>
+                  <includes><include>vecraft-*.*.jar</include></includes>
+                  <excludes><exclude>*-${project.version}.jar</exclude></excludes>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>io.github.git-commit-id</groupId>
+        <artifactId>git-commit-id-maven-plugin</artifactId>
+        <version>9.2.0</version>
+        <executions><execution><phase>generate-resources</phase><goals><goal>revision</goal></goals></execution></executions>
+        <configuration>
+          <!-- pip makes a partial clone, which only git itself reads. -->
+          <useNativeGit>true</useNativeGit>
+          <dotGitDirectory>${project.basedir}/../../.git</dotGitDirectory>
+          <failOnNoGitDirectory>false</failOnNoGitDirectory>
+          <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
+          <abbrevLength>8</abbrevLength>
+          <includeOnlyProperties><property>^git.(commit.id.abbrev|dirty)$</property></includeOnlyProperties>
+          <generateGitPropertiesFile>true</generateGitPropertiesFile>
+          <generateGitPropertiesFilename>${project.build.outputDirectory}/vecraft-commit.properties</generateGitPropertiesFilename>
+        </configuration>
       </plugin>
       <!-- target/dist/lib holds the program and all that it needs; the jar's manifest names the rest. -->
       <plugin>

@@ -17,7 +17,11 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 HOME = HERE.parents[2]
-PAGES = (HOME / "docs/reference/benchmarks.md", HOME / "docs/concepts/scaling.md", HOME / "README.md")
+PAGES = (
+    HOME / "docs/reference/benchmarks.md",
+    HOME / "docs/concepts/scaling.md",
+    HOME / "README.md",
+)
 PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 PEER = "qdrant-edge-py"
 README_ROUNDS_MIN = 3

@@ -8,7 +8,7 @@ from __future__ import annotations
 import argparse
 import random
 import tempfile
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from itertools import product
 from typing import Any
 
@@ -30,7 +30,7 @@ def record(id: int) -> dict[str, Any]:
     return {
         "id": id,
         "text": " ".join(dice.choices(WORDS, k=60)),
-        "added": datetime.now(timezone.utc) - timedelta(days=dice.uniform(0, 365)),
+        "added": datetime.now(UTC) - timedelta(days=dice.uniform(0, 365)),
         "likes": dice.randrange(1_000),
         "at": {"lat": dice.uniform(48, 52), "lon": dice.uniform(8, 12)},
         "tag": dice.choice(["sale", "new", "used"]),

@@ -18,7 +18,7 @@ from pathlib import Path
 
 import vecraft
 
-LAUNCHER = Path(__file__).resolve().parents[2] / "vecraft"
+LAUNCHER = Path(__file__).resolve().parents[3] / "vecraft"
 EMBEDDING = {"provider": "hashing", "dimension": 384, "passages": True}
 WORDS = [f"word{number}" for number in range(5_000)]
 

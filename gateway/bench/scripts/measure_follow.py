@@ -13,7 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 
-sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("launcher", "tiers")]
+sys.path += [
+    str(Path(__file__).resolve().parents[3] / "e2e" / name)
+    for name in ("follow", "launcher", "tiers")
+]
 
 from needs import postgres_folders
 from postgres import Postgres

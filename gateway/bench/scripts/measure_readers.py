@@ -15,7 +15,6 @@ from pathlib import Path
 
 from markitdown import MarkItDown
 from playwright.sync_api import sync_playwright
-
 from vecraft._sync.readers import read
 from vecraft._sync.readers.document import Content
 

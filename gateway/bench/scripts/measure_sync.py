@@ -8,7 +8,7 @@ from pathlib import Path
 
 import vecraft
 
-manual = "".join(page.read_text() for page in sorted(Path(__file__).parents[4].glob("docs/*/*.md")))
+manual = "".join(page.read_text() for page in sorted(Path(__file__).parents[3].glob("docs/*/*.md")))
 for count in (2_000, 20_000):
     with tempfile.TemporaryDirectory() as work, vecraft.connect(Path(work, "data")) as db:
         for number, start in enumerate(random.Random(1).sample(range(len(manual) - 2_000), count)):

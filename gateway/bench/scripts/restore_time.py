@@ -26,7 +26,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-THIS = pathlib.Path(__file__).resolve().parents[2] / "vecraft"
+THIS = pathlib.Path(__file__).resolve().parents[3] / "vecraft"
 DOCS = "/v1/collections/docs"
 PATIENCE_S = 3600
 # A shard at rest is uploaded within two looks of 10 seconds; the rest is for the upload.

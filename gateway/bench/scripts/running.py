@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 import time
 
-HOME = pathlib.Path(__file__).resolve().parents[2]
+HOME = pathlib.Path(__file__).resolve().parents[3]
 TICKS = os.sysconf("SC_CLK_TCK")
 
 # The compilers of all processes may take this part of a core when they are at rest.

@@ -1,5 +1,7 @@
-"""Makes _sync.py and _access.py of src/vecraft_client out of their asynchronous files, and brings
-the version of the checkout into __init__.py; --check only says if all are up to date."""
+"""Makes _sync.py and _access.py of src/vecraft_client out of their asynchronous files.
+
+--check only says if both are up to date.
+"""
 
 import pathlib
 import re
@@ -8,7 +10,6 @@ import sys
 SOURCE = pathlib.Path(__file__).parent / "src/vecraft_client/_async.py"
 TARGET = SOURCE.with_name("_sync.py")
 ACCESS = SOURCE.with_name("_async_access.py")
-PACKAGE = SOURCE.with_name("__init__.py")
 
 REPLACEMENTS = [
     (
@@ -44,17 +45,8 @@ def synchronous(source: str) -> str:
     return "\n".join(lines) + "\n"
 
 
-def versioned(source: str) -> str:
-    """With the version of the root's pom.xml; as it is where this folder is alone."""
-    pom = pathlib.Path(__file__).parents[3] / "pom.xml"
-    found = re.search("<revision>(.+)</revision>", pom.read_text()) if pom.is_file() else None
-    if found is None:
-        return source
-    return re.sub(r'^__version__ = ".*"', f'__version__ = "{found[1]}"', source, flags=re.MULTILINE)
-
-
 if __name__ == "__main__":
-    made = {TARGET: synchronous(SOURCE.read_text()), PACKAGE: versioned(PACKAGE.read_text())}
+    made = {TARGET: synchronous(SOURCE.read_text())}
     calls = synchronous(ACCESS.read_text()).replace("of _async.py", f"of {ACCESS.name}", 1)
     made[ACCESS.with_name("_access.py")] = calls.replace('"""\n', '"""\n\n# fmt: off\n', 1)
     for file, text in made.items():

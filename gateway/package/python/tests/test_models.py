@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import numpy as np
 import pytest
 from vecraft_client import InvalidArgumentError, VecraftError, VecraftWarning
 
@@ -119,3 +120,35 @@ def test_the_example_follows_the_changes_of_a_folder(
     assert "0 added, 1 changed, 1 removed" in notes
     assert found.strip() == "long.md, line 1: The roof was repaired."
     db.drop("docs")
+
+
+def test_safetensors_give_the_vectors_of_the_published_network(db: vecraft.Database) -> None:
+    notes = [*NOTES, {"id": "long", "text": "Über 北京, and the boiler's service. " * 15}]
+
+    def vectors(embedding):
+        made = db.create_collection("compared", embedding=embedding, passages=False)
+        made.upload(notes)
+        found = np.array([record.vector for record in made.scroll(include="vector")])
+        stored = db.create_collection("compared", embedding=embedding).info().raw["embedding"]
+        db.drop(made.name)
+        return found, stored
+
+    published, _ = vectors(MODEL)
+    small, chosen = vectors("english")
+    assert (chosen["model"], chosen["precision"]) == (
+        "sentence-transformers/all-MiniLM-L6-v2",
+        "int8",
+    )
+    exact, _ = vectors({"provider": "onnx", "model": chosen["model"], "precision": "float32"})
+    assert np.allclose(exact, published, atol=1e-4)
+    assert (small * published).sum(axis=1).min() > 0.97
+    assert not np.allclose(small, exact, atol=1e-4)
+
+
+def test_another_architecture_is_refused_by_name(db: vecraft.Database, tmp_path: Path) -> None:
+    cached = _commands.run(["model", "download", "english"], "model_unavailable").strip()
+    for name in ("tokenizer.json", "model.safetensors"):
+        (tmp_path / name).symlink_to(Path(cached, name))
+    (tmp_path / "config.json").write_text('{"model_type": "mpnet"}')
+    with pytest.raises(VecraftError, match=r"Only BERT.*mpnet"):
+        db.create_collection("other", embedding=tmp_path)

@@ -386,3 +386,18 @@ def test_a_record_of_an_earlier_release_is_brought_up_to_date(docs, book):
     fields = docs.get("book/a.md").metadata
     assert (fields["digest"], fields["type"], fields["folder"]) == (digest, "x", "")
     assert digest not in repr(docs.search("roses"))
+
+
+def test_a_folder_gets_its_first_model_later(db: vecraft.Database, book: Path) -> None:
+    docs = db.create_collection("model-later")
+    docs.sync(write(book, {"a.md": FILLER + MENU, "b.md": FILLER}))
+    [best] = docs.search_passages("brûlée")
+    assert (best.id, best.heading, best.score) == ("book/a.md", "Crème brûlée", None)
+    assert best.metadata["path"] == "a.md" and "text" not in best.metadata
+    docs.prepare_embedding({"provider": "hashing", "passages": True})
+    docs.switch_embedding()
+    found = docs.search_passages("brûlée", k=3)
+    assert len(found) == 3 and "brûlée" in found[0].text and found[0].score > 0
+    assert docs.search_passages("zebra", score_threshold=0.5) == []
+    assert len(docs.sync(book).unchanged) == 2
+    db.drop(docs.name)

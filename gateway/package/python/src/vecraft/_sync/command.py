@@ -52,7 +52,8 @@ def _once(client: Operations, folder: Folder, given: dict[str, Any], told: set[s
     for path in result.removed:
         _note(f"removed {path}")
     noted = time.monotonic()
-    for left in run.vectors():
+    # An agent sees in each answer how many vectors are missing, and must get the next edit at once.
+    for left in () if given.get("mirror") else run.vectors():
         if left and time.monotonic() - noted > _PROGRESS_SECONDS:
             _note(f"All words can be searched; texts to embed: {left:,}")
             noted = time.monotonic()

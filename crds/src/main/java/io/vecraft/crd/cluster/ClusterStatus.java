@@ -35,7 +35,9 @@ public record ClusterStatus(
     @JsonPropertyDescription("Tag of the image that was last rolled out to all Pods.")
         @Nullable String version,
     @JsonPropertyDescription("The database that the cluster runs.")
-        @Nullable DatabaseStatus database)
+        @Nullable DatabaseStatus database,
+    @JsonPropertyDescription("Version and commit of Vecraft, as a gateway last reported them.")
+        @Nullable String release)
     implements HasConditions {
   public ClusterStatus(
       long observedGeneration,
@@ -45,7 +47,8 @@ public record ClusterStatus(
       @Nullable QueryStatus query,
       @Nullable PodsStatus pods,
       @Nullable String version,
-      @Nullable DatabaseStatus database) {
+      @Nullable DatabaseStatus database,
+      @Nullable String release) {
     this.observedGeneration = observedGeneration;
     this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
     this.endpoint = endpoint;
@@ -54,6 +57,7 @@ public record ClusterStatus(
     this.pods = pods;
     this.version = version;
     this.database = database;
+    this.release = release;
   }
 
   /** The condition of that type. */

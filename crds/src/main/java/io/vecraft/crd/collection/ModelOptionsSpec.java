@@ -32,15 +32,19 @@ public record ModelOptionsSpec(
     @Min(1)
         @JsonPropertyDescription(
             "How many of a vector's first numbers are kept; it is the collection's dimension.")
-        @Nullable Integer truncateDim) {
+        @Nullable Integer truncateDim,
+    @Pattern("^(float32|int8)$")
+        @Size(max = 7)
+        @JsonPropertyDescription("The precision in which the model runs: float32 or int8.")
+        @Nullable String precision) {
 
-  /** Options that leave the last four settings to the model's files. */
+  /** Options that leave the last five settings to the model's files. */
   public ModelOptionsSpec(
       @Nullable String pooling,
       @Nullable Boolean normalize,
       @Nullable Integer maxTokens,
       @Nullable String queryPrefix,
       @Nullable String documentPrefix) {
-    this(pooling, normalize, maxTokens, queryPrefix, documentPrefix, null, null, null, null);
+    this(pooling, normalize, maxTokens, queryPrefix, documentPrefix, null, null, null, null, null);
   }
 }

@@ -5,19 +5,18 @@ import io.modelcontextprotocol.common.McpTransportContext;
 import io.modelcontextprotocol.json.McpJsonMapper;
 import io.modelcontextprotocol.json.jackson2.JacksonMcpJsonMapper;
 import io.modelcontextprotocol.json.schema.JsonSchemaValidator;
+import io.vecraft.common.Release;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.rest.Relay;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What the servers of both generations of the protocol share. Safe for concurrent use. */
 final class Tools {
   static final String SERVER_NAME = "vecraft";
-  static final String SERVER_VERSION =
-      Objects.requireNonNullElse(Tools.class.getPackage().getImplementationVersion(), "unknown");
+  static final String SERVER_VERSION = Release.VERSION;
 
   static final McpJsonMapper SDK_JSON = new JacksonMcpJsonMapper(Json.MAPPER);
 

@@ -91,4 +91,16 @@ class BoundedTextTest {
       }
     };
   }
+
+  @Test
+  void theWorstPassagesGoAndTheBestStayWhole() throws IOException {
+    ObjectNode whole = Json.object();
+    ArrayNode passages = whole.putArray("items").addObject().putArray("passages");
+    for (int i = 0; i < 9; i++) {
+      passages.addObject().put("text", Integer.toString(i).repeat(CHARS / 3));
+    }
+    JsonNode shown = Json.MAPPER.readTree(bounded(whole));
+    assertThat(shown.at("/items/0/passages")).containsExactly(passages.get(0), passages.get(1));
+    assertThat(shown.path("cut").asText()).contains("its best 2 passages");
+  }
 }

@@ -48,6 +48,9 @@ final class StatusCommand extends ClientCommand {
       String state = unsafe ? "running, but its archive has a problem" : "ready";
       out.line("%s is %s", api.endpoint(), ready == 200 ? state : "not ready");
       archive.ifPresent(health -> health.print(out));
+      out.line(
+          "Version %s (commit %s)",
+          cluster.path("version").asText(), cluster.path("commit").asText("unknown"));
       disks(cluster, out);
       nodes(cluster, out);
       collections(collections, out);

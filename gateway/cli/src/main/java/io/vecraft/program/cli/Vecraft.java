@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.common.Release;
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.common.Threads;
 import io.vecraft.edge.limits.Limit;
@@ -324,11 +325,7 @@ public final class Vecraft implements Runnable {
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      return new String[] {
-        "vecraft "
-            + Optional.ofNullable(Vecraft.class.getPackage().getImplementationVersion())
-                .orElse("(built from source)")
-      };
+      return new String[] {"vecraft " + Release.VERSION + " (commit " + Release.COMMIT + ")"};
     }
   }
 }

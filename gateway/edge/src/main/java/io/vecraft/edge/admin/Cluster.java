@@ -1,5 +1,6 @@
 package io.vecraft.edge.admin;
 
+import io.vecraft.common.Release;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.edge.call.Call;
@@ -107,7 +108,7 @@ public final class Cluster {
     call.permit().checkCluster();
     StatusResponse journal = lineage.status();
     return new Description(
-        version(),
+        Release.VERSION,
         clockGroup(call),
         journal,
         nodes.get().stream().map(this::node).toList(),
@@ -139,7 +140,7 @@ public final class Cluster {
   private Node node(StorageNodeView node) {
     return new Node(
         node.name(),
-        version(),
+        Release.VERSION,
         List.of("storage"),
         node.catalog().stamp(),
         EachReplica.read(node::readers, reader -> unlessGone(node, reader)).stream()
@@ -186,11 +187,5 @@ public final class Cluster {
         known,
         Stamp.millis(known) - Stamp.millis(frontier),
         reader.stats().records());
-  }
-
-  /** Version of the program; {@code development} when it does not run from its jar. */
-  public static String version() {
-    return Optional.ofNullable(Cluster.class.getPackage().getImplementationVersion())
-        .orElse("development");
   }
 }

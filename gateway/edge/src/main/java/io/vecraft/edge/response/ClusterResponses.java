@@ -13,6 +13,7 @@ import static io.vecraft.edge.response.Formats.choice;
 import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
+import io.vecraft.common.Release;
 import io.vecraft.edge.admin.Cluster;
 import io.vecraft.edge.admin.Nodes;
 import io.vecraft.journal.catalog.Catalog;
@@ -160,6 +161,7 @@ public final class ClusterResponses {
           .field("cluster_id", TEXT.with("format", "uuid"), s -> s.cluster.journal().getClusterId())
           .field("incarnation", COUNT, s -> s.cluster.journal().getIncarnation())
           .field("version", TEXT, s -> s.cluster.version())
+          .field("commit", TEXT, _ -> Release.COMMIT)
           .field("roles", TEXTS, _ -> Cluster.ROLES)
           .field("nodes", list(NODE), s -> s.cluster.nodes())
           .field("leaving", list(LEAVING), s -> s.cluster.leaving())

@@ -1,5 +1,6 @@
 package io.vecraft.program.assembly;
 
+import io.vecraft.common.Release;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.Claims;
@@ -75,7 +76,7 @@ public final class ArchiveClaim {
     this.settings = settings;
     this.directory = directory;
     this.store = settings.store();
-    this.archive = Archive.at(store, ArchiveSettings.version());
+    this.archive = Archive.at(store, Release.VERSION);
     Writer writer = directory.writer(store.toString());
     this.self =
         host.startsWith(writer.machine() + ".")
@@ -97,7 +98,7 @@ public final class ArchiveClaim {
     boolean isNew = !archive.has(directory.id());
     Claims claims = list();
     Taken taken = found(isNew, claims);
-    Archive unused = Archive.create(store, ArchiveSettings.version());
+    Archive unused = Archive.create(store, Release.VERSION);
     claims.add(Kind.MANUAL, self, directory.origin(), 0, known().map(Entry::claim).orElse(""));
     return taken;
   }
@@ -119,7 +120,7 @@ public final class ArchiveClaim {
 
   /** The same with a guard that runs before each call of the store. */
   ClusterArchive guarded(Runnable guard) {
-    return Archive.at(new GuardedStore(store, guard), ArchiveSettings.version())
+    return Archive.at(new GuardedStore(store, guard), Release.VERSION)
         .cluster(directory.id(), directory.identity().incarnation());
   }
 
@@ -128,7 +129,7 @@ public final class ArchiveClaim {
   }
 
   void adoptFirstKey() {
-    store.adoptFirstKey(ArchiveSettings.version());
+    store.adoptFirstKey(Release.VERSION);
   }
 
   boolean exists() {
@@ -240,7 +241,7 @@ public final class ArchiveClaim {
     if (!archive.has(directory.id())) {
       LOG.info("the archive of database {} begins in {}", directory.id(), self.place());
     }
-    Archive unused = Archive.create(store, ArchiveSettings.version());
+    Archive unused = Archive.create(store, Release.VERSION);
     if (claims.names().isEmpty()) {
       for (UUID former : directory.identity().formerIds()) {
         Claims left = Claims.list(archive.cluster(former.toString(), 1));

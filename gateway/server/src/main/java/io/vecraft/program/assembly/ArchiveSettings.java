@@ -1,6 +1,7 @@
 package io.vecraft.program.assembly;
 
 import com.google.common.base.Suppliers;
+import io.vecraft.common.Release;
 import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.ArchiveRetention;
@@ -104,19 +105,20 @@ public record ArchiveSettings(
 
   /** Opens the archive, which is created in an empty place. */
   public Archive create() {
-    return Archive.create(store(), version());
+    return Archive.create(store(), Release.VERSION);
   }
 
   /** The archive of a cluster, for a reader: an empty place stays empty. */
   public ClusterArchive of(ClusterRecord cluster) {
-    return Archive.at(store(), version()).cluster(cluster.getClusterId(), cluster.getIncarnation());
+    return Archive.at(store(), Release.VERSION)
+        .cluster(cluster.getClusterId(), cluster.getIncarnation());
   }
 
   /** The checkpoints with which a restored cluster may begin; the store is not asked yet. */
   public CheckpointArchive checkpointsOf(RestorePoint restored) {
     return new CheckpointStore(
             Suppliers.memoize(() ->
-                Archive.at(store(), version())
+                Archive.at(store(), Release.VERSION)
                     .cluster(restored.getClusterId(), restored.getIncarnation())))
         .upTo(restored.getStamp(), _ -> true);
   }
@@ -144,12 +146,12 @@ public record ArchiveSettings(
 
   /** Opens an existing archive. */
   public Archive open() {
-    return Archive.open(store(), version());
+    return Archive.open(store(), Release.VERSION);
   }
 
   /** The databases in the place; none only if it has answered that it is empty. */
   public List<ClusterArchive> databases() {
-    return Archive.at(store(), version()).isEmpty() ? List.of() : open().clusters();
+    return Archive.at(store(), Release.VERSION).isEmpty() ? List.of() : open().clusters();
   }
 
   /** The place as it can be given from any working directory. */
@@ -171,10 +173,5 @@ public record ArchiveSettings(
       return S3Store.open(S3Location.parse(place), credentials);
     }
     return new DirectoryStore(place.startsWith(FILE) ? Path.of(URI.create(place)) : Path.of(place));
-  }
-
-  static String version() {
-    return Optional.ofNullable(ArchiveSettings.class.getPackage().getImplementationVersion())
-        .orElse("development");
   }
 }

@@ -5,10 +5,10 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
+import io.vecraft.common.Release;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.admin.Cluster;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -64,7 +64,7 @@ public final class Telemetry implements AutoCloseable {
             "none",
             "otel.logs.exporter",
             "none");
-    Attributes process = Attributes.of(INSTANCE, instance, VERSION, Cluster.version());
+    Attributes process = Attributes.of(INSTANCE, instance, VERSION, Release.VERSION);
     try {
       return new Telemetry(
           Optional.of(

@@ -2,13 +2,13 @@ package io.vecraft.program.role;
 
 import io.grpc.BindableService;
 import io.vecraft.common.CloseStack;
+import io.vecraft.common.Release;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.common.rpc.InternalTls;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.control.ControllerContext;
-import io.vecraft.edge.admin.Cluster;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.FeatureLevels;
@@ -158,7 +158,7 @@ final class Node implements AutoCloseable {
                 .setName(settings.name())
                 .setAddress(address.toString())
                 .setZone(settings.zone())
-                .setVersion(Cluster.version())
+                .setVersion(Release.VERSION)
                 .setFeatureLevel(FeatureLevels.SUPPORTED)
                 .setStartedMs(startedMillis)
                 .build(),

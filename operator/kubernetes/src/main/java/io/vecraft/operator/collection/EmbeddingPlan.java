@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
 import io.vecraft.crd.cluster.GatewaySpec;
+import io.vecraft.crd.collection.EmbeddingProvider;
 import io.vecraft.crd.collection.EmbeddingSpec;
 import io.vecraft.crd.collection.ModelOptionsSpec;
 import io.vecraft.crd.collection.PassagesSpec;
@@ -60,13 +61,22 @@ final class EmbeddingPlan {
           .put("do_lower_case", options.doLowerCase())
           .put("truncation_side", options.truncationSide())
           .put("truncate_dim", options.truncateDim())
+          .put("precision", options.precision())
           .removeNulls();
     }
     return named;
   }
 
-  /** Which field of the cluster is missing; empty when there is none. */
+  /** What the resource or its cluster lacks; empty when they are complete. */
   static Optional<String> lacking(Optional<EmbeddingSpec> spec, GatewaySpec gateway) {
+    // A word such as english is stored as another name, which the resource would never match.
+    if (spec.filter(s -> s.provider() == EmbeddingProvider.ONNX)
+        .flatMap(EmbeddingSpec::modelName)
+        .filter(name -> !name.contains("/"))
+        .isPresent()) {
+      return Optional.of(
+          "embedding.model needs the full name of a local model, such as sentence-transformers/all-MiniLM-L6-v2");
+    }
     boolean noKeys = gateway.embeddings().flatMap(GatewayEmbeddingSpec::keys).isEmpty();
     return spec.flatMap(EmbeddingSpec::keyEntry)
         .filter(entry -> noKeys)

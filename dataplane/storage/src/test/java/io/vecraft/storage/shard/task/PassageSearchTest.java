@@ -2,6 +2,7 @@ package io.vecraft.storage.shard.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.api.Embedding;
@@ -119,7 +120,7 @@ class PassageSearchTest {
     write("book", IntStream.range(0, 1_000));
     write("book", IntStream.range(0, 1_000));
     assertThat(ShardCompaction.isDue(state, new Horizon(stamp, stamp), 0.3, 1_000)).isFalse();
-    write("book", IntStream.range(1, 1_001));
+    write("book", IntStream.range(1_000, 2_000));
     assertThat(ShardCompaction.isDue(state, new Horizon(stamp - 1, 0), 0.3, 1_000)).isFalse();
     var horizon = new Horizon(stamp, stamp);
     assertThat(ShardCompaction.isDue(state, horizon, 0.3, 1_000)).isTrue();
@@ -131,5 +132,44 @@ class PassageSearchTest {
       assertThat(new ShardReads(compaction.to()).checksum(stamp))
           .isEqualTo(new ShardReads(state).checksum(stamp));
     }
+  }
+
+  @Test
+  void anEditStoresOnlyItsNewVectors() {
+    write("other", IntStream.of(5));
+    write("book", IntStream.of(1, 10, 10, 20));
+    write("book", IntStream.of(20, 10, 30, 10));
+    assertThat(state.mainGraph().size()).isEqualTo(6);
+    assertNearest(2, "book", "other");
+    assertNearest(3, "other", "book");
+    try (var compaction = new ShardCompaction(state, new Horizon(2, 2), _ -> {})) {
+      compaction.copy(() -> false);
+      assertThat(compaction.to().mainGraph().size()).isEqualTo(6);
+      for (long asOf : List.of(2L, 3L)) {
+        assertThat(new ShardReads(compaction.to()).checksum(asOf))
+            .isEqualTo(new ShardReads(state).checksum(asOf));
+      }
+    }
+  }
+
+  @Test
+  void aFewVersionsWithLongTextsAreWorthACompaction() {
+    for (int i = 0; i < 10; i++) {
+      var upsert =
+          Upsert.newBuilder()
+              .setId("book")
+              .setMetadata(
+                  ByteString.copyFromUtf8(
+                      "{\"body\":\"%s\"}".formatted(Integer.toString(i).repeat(1 << 20))));
+      state.apply(
+          Record.newBuilder()
+              .setStamp(++stamp)
+              .addOperations(Operation.newBuilder().setUpsert(upsert))
+              .build(),
+          List.of(0),
+          new int[0]);
+    }
+    assertThat(ShardCompaction.isDue(state, new Horizon(5, 5), 0.3, 1_000)).isFalse();
+    assertThat(ShardCompaction.isDue(state, new Horizon(stamp, stamp), 0.3, 1_000)).isTrue();
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import io.vecraft.common.Threads;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.cli.python.SyncPython;
 import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.rest.RestClient;
@@ -29,18 +30,23 @@ final class FollowedFolder implements AutoCloseable {
   private static final int FAILURES_SHOWN = 3;
 
   private final Path folder;
+  private final Optional<ModelSource> model;
   private final SyncPython python;
   private final CountDownLatch firstRun = new CountDownLatch(1);
   private volatile String lack =
       "The folder is still being read, so files may be missing or outdated.";
   private volatile Optional<Process> process = Optional.empty();
 
-  FollowedFolder(Path folder, SyncPython python) throws IOException {
+  FollowedFolder(Path folder, Optional<ModelSource> model, SyncPython python) throws IOException {
     this.folder = folder.toRealPath();
+    this.model = model;
     this.python = python;
   }
 
-  /** The data directory. It is a cache, since the folder has all that it has. */
+  /**
+   * The data directory for this folder and model. It is a cache, since the folder has all that it
+   * has.
+   */
   Path database(String home) {
     String cache =
         Optional.ofNullable(System.getenv("XDG_CACHE_HOME"))
@@ -50,7 +56,10 @@ final class FollowedFolder implements AutoCloseable {
         cache,
         "vecraft",
         "folders",
-        Hashing.sha256().hashUnencodedChars(folder.toString()).toString().substring(0, 16));
+        Hashing.sha256()
+            .hashUnencodedChars(folder + model.map(m -> "\0" + m.text()).orElse(""))
+            .toString()
+            .substring(0, 16));
   }
 
   /** Follows the folder into this server, in place of an earlier one. */
@@ -58,7 +67,14 @@ final class FollowedFolder implements AutoCloseable {
     close();
     var target = new ImportTarget(api, COLLECTION);
     if (target.description().isEmpty()) {
-      target.create(RestClient.object());
+      ObjectNode definition = RestClient.object();
+      model.ifPresent(m ->
+          definition
+              .putObject("embedding")
+              .put("provider", "onnx")
+              .put("model", ModelSource.chosenFor(m.text()).isPresent() ? m.text() : m.name())
+              .put("passages", true));
+      target.create(definition);
     }
     ObjectNode options =
         RestClient.object()

@@ -1,12 +1,16 @@
 package io.vecraft.program.cli.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.inference.model.AllowedModels;
+import io.vecraft.inference.model.ModelSource;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.mcp.EndpointOptions;
+import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.arguments.TypedText;
 import io.vecraft.program.cli.connection.Connection;
 import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.python.SyncPython;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.ApiException;
@@ -50,8 +54,15 @@ public final class McpCommand implements Callable<Integer> {
   @Option(
       names = "--files",
       paramLabel = "FOLDER",
-      description = "A folder of documents to search by words. It is followed, and never written.")
+      description = "A folder of documents to search. It is followed, and never written.")
   Optional<String> files = Optional.empty();
+
+  @Option(
+      names = "--embedding",
+      paramLabel = "MODEL",
+      converter = ModelArgument.class,
+      description = "With --files: a local model, such as english, to search by meaning too.")
+  Optional<ModelSource> embedding = Optional.empty();
 
   @Option(names = "--read-only", description = "Offer only the tools that read.")
   boolean readOnly;
@@ -82,7 +93,8 @@ public final class McpCommand implements Callable<Integer> {
     if (files.isPresent()) {
       followed =
           Optional.of(
-              new FollowedFolder(path(files.get()), SyncPython.find(spec.commandLine().getErr())));
+              new FollowedFolder(
+                  path(files.get()), embedding, SyncPython.find(spec.commandLine().getErr())));
     } else if (database.isEmpty() || database.get().contains("://")) {
       try (RestClient api = database.map(this::openAddress).orElseGet(connection::open)) {
         serve(request -> send(api, request));
@@ -94,6 +106,10 @@ public final class McpCommand implements Callable<Integer> {
         new FolderServer(
             launcher,
             followed.isPresent() ? followed.get().database(home()) : folder(database.get()))) {
+      if (embedding.isPresent()) {
+        ModelDownloads.prepare(embedding.get());
+        new AllowedModels(followed.orElseThrow().database(home())).add(embedding.get());
+      }
       var unused = clientOf(folder);
       StdioBridge.Server server = request -> send(clientOf(folder), request);
       serve(followed.isPresent() ? request -> followed.get().answer(request, server) : server);
@@ -105,6 +121,9 @@ public final class McpCommand implements Callable<Integer> {
   }
 
   private void check() {
+    if (embedding.isPresent() && files.isEmpty()) {
+      throw new UsageException("--embedding needs --files");
+    }
     if (files.isPresent()
         && (database.isPresent() || tenant.isPresent() || connection.isTyped("--endpoint"))) {
       throw new UsageException(

@@ -193,7 +193,13 @@ public final class ClusterReport {
             selector(names)),
         PodCounts.of(names, observed),
         version(resource, conditions.list(), before),
-        database.orElse(null));
+        database.orElse(null),
+        observed
+            .report()
+            .database()
+            .map(DatabaseReport::release)
+            .or(() -> before.map(ClusterStatus::release))
+            .orElse(null));
   }
 
   /**
@@ -221,7 +227,8 @@ public final class ClusterReport {
   public static ClusterStatus ofStop(VecraftCluster resource, Finding ready, Clock clock) {
     ClusterStatus before =
         Objects.requireNonNullElse(
-            resource.getStatus(), new ClusterStatus(0, null, null, null, null, null, null, null));
+            resource.getStatus(),
+            new ClusterStatus(0, null, null, null, null, null, null, null, null));
     long generation = resource.getMetadata().getGeneration();
     var conditions = new Conditions(before.conditions(), generation, clock);
     conditions.add(ready.type(), ready.holds(), ready.reason(), ready.message());
@@ -233,7 +240,8 @@ public final class ClusterReport {
         null,
         null,
         before.version(),
-        before.database());
+        before.database(),
+        before.release());
   }
 
   /** Changes at the end of a rollout. */

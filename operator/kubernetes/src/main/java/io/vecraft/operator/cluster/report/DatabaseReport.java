@@ -17,12 +17,19 @@ import java.util.Optional;
  *
  * @param origin as {@code GET /v1/cluster} has it; missing for an image that does not report it
  */
-public record DatabaseReport(String id, JsonNode origin) {
+public record DatabaseReport(String id, JsonNode origin, String release) {
   static final String RESTORED = "Restored";
 
   static Optional<DatabaseReport> of(JsonNode cluster) {
     return Optional.ofNullable(cluster.path("cluster_id").textValue())
-        .map(id -> new DatabaseReport(id, cluster.path("origin")));
+        .map(id ->
+            new DatabaseReport(
+                id,
+                cluster.path("origin"),
+                "%s (commit %s)"
+                    .formatted(
+                        cluster.path("version").asText(),
+                        cluster.path("commit").asText("unknown"))));
   }
 
   /** It is written once for a database: the cluster forgets the moment if it loses its etcd. */

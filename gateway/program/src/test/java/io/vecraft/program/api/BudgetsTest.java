@@ -1,0 +1,180 @@
+package io.vecraft.program.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.management.ThreadMXBean;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.storage.shard.task.TaskRunner;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Holds common requests to the counts in budgets.csv, and prints what they take. Background work
+ * only adds to a count, so the least of several requests is that of the request itself.
+ */
+@Isolated
+class BudgetsTest {
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+  private static final String PASSAGES = "{'provider':'hashing','dimension':64,'passages':true}";
+  private static final int REPEATS = 30;
+  private static final Random RANDOM = new Random(1);
+
+  @TempDir static Path directory;
+  private static PassageServer server;
+  private static RawHttp http;
+
+  @BeforeAll
+  static void start() throws IOException {
+    server = new PassageServer(directory, Map.of(EngineLimit.CACHE_BYTES, 0L));
+    http = new RawHttp(server.port());
+    server.ok("PUT", "plain", "{'dimension':4,'text_fields':{'text':{}},'schema':{'n':'integer'}}");
+    server.upsert(
+        "plain",
+        IntStream.range(0, 300)
+            .mapToObj(i ->
+                "{'id':'r%d','vector':[%<d,9,%d,1],'metadata':{'n':%<d,'text':'%s'}}"
+                    .formatted(i, i % 7, words(30)))
+            .collect(Collectors.joining(",")));
+    fill("documents", 5_000);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  private static String words(int count) {
+    return RANDOM
+        .ints(count, 0, 200)
+        .mapToObj(n -> "word" + (char) ('a' + n / 26) + (char) ('a' + n % 26))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static void fill(String name, int words) {
+    server.create(name, PASSAGES);
+    for (int i = 0; i < 10; i++) {
+      server.write(name, "d" + i, words(words));
+    }
+    settle(name);
+  }
+
+  /** Waits for the indexes, without choosing any passage. */
+  private static void settle(String name) {
+    server.post(name + "/search", "{'text':'wordaa','mode':'text','include':[],'passages':0}");
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> metric("vecraft_storage_vectors_not_indexed") == 0);
+  }
+
+  private static double metric(String name) {
+    return http.send("GET", "/metrics", "")
+        .text()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
+  private static long allocated() {
+    return THREADS.getTotalThreadAllocatedBytes() - THREADS.getCurrentThreadAllocatedBytes();
+  }
+
+  /** Work is handed over by starting a virtual thread, and threads are numbered in turn. */
+  private static long nextThread() {
+    return Thread.ofVirtual().unstarted(() -> {}).threadId();
+  }
+
+  private static long cost(LongSupplier counter, String path, String body) {
+    long before = counter.getAsLong();
+    JsonNode answer = server.send("POST", path, body, "X-Consistency-Level: eventual");
+    long cost = counter.getAsLong() - before;
+    assertThat(answer.has("error")).as("%s", answer).isFalse();
+    assertThat(answer.has("results") && answer.get("results").isEmpty()).as("no hits").isFalse();
+    return cost;
+  }
+
+  private static long least(LongSupplier counter, String path, String body) {
+    return IntStream.range(0, REPEATS)
+        .mapToLong(_ -> cost(counter, path, body.replace("WORDS", words(300))))
+        .min()
+        .orElseThrow();
+  }
+
+  @ParameterizedTest(name = "{4} {5}")
+  @CsvFileSource(resources = "/budgets.csv", delimiter = '|')
+  void aRequestKeepsItsBudget(
+      long kibibytes, long rounds, long handOffs, boolean isDirect, String path, String body)
+      throws IOException {
+    settle(path.substring(0, path.indexOf('/')));
+    long bytes = least(BudgetsTest::allocated, path, body);
+    double direct = metric(DirectPathTest.DIRECT);
+    Path calls = directory.resolve("calls.jfr");
+    long threads;
+    try (var recording = new Recording()) {
+      recording
+          .enable("jdk.MethodTrace")
+          .withoutStackTrace()
+          .withoutThreshold()
+          .with("filter", TaskRunner.class.getName() + "::run");
+      recording.start();
+      threads = least(BudgetsTest::nextThread, path, body) - 1;
+      recording.dump(calls);
+    }
+    long runs = RecordingFile.readAllEvents(calls).size() / REPEATS;
+    boolean wasDirect = metric(DirectPathTest.DIRECT) > direct;
+    System.out.printf(
+        "cost: %d | %d | %d | %s | %s | %s%n", bytes >> 10, runs, threads, wasDirect, path, body);
+    assertThat(bytes >> 10).as("KiB").isLessThanOrEqualTo(kibibytes);
+    assertThat(runs).as("rounds").isEqualTo(rounds);
+    assertThat(threads).as("hand-offs").isLessThanOrEqualTo(handOffs);
+    assertThat(wasDirect).as("direct path").isEqualTo(isDirect);
+  }
+
+  /** Each search is the first to choose passages of its document. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'text':'wordab wordcd'",
+        "'text':'wordab wordc','prefix':true",
+        "'text':'wordab','by_passage':true"
+      })
+  void tenTimesTheTextTakesAtMostHalfAsMuchAgain(String search) {
+    long shorter = firstSearch(search, 3_000);
+    long longer = firstSearch(search, 30_000);
+    System.out.printf("cost: %d and %d KiB for %s%n", shorter >> 10, longer >> 10, search);
+    assertThat(longer).isLessThanOrEqualTo(shorter * 3 / 2);
+  }
+
+  private static long firstSearch(String search, int words) {
+    fill("growing", words);
+    long bytes =
+        IntStream.range(0, 10)
+            .mapToLong(i ->
+                cost(
+                    BudgetsTest::allocated,
+                    "growing/search",
+                    "{%s,'include':[],'filters':{'$ids':['d%d']}}".formatted(search, i)))
+            .min()
+            .orElseThrow();
+    server.ok("DELETE", "growing", "");
+    return bytes;
+  }
+}
