@@ -121,6 +121,12 @@ spec:
                         maxLength: 8
                         pattern: "^(mean|cls|max|last|model)$"
                         type: "string"
+                      precision:
+                        description: "The precision in which the model runs: float32\
+                          \ or int8."
+                        maxLength: 7
+                        pattern: "^(float32|int8)$"
+                        type: "string"
                       queryPrefix:
                         description: "Is put before each query."
                         maxLength: 2048
@@ -335,6 +341,12 @@ spec:
                           \ cls, max, last or model."
                         maxLength: 8
                         pattern: "^(mean|cls|max|last|model)$"
+                        type: "string"
+                      precision:
+                        description: "The precision in which the model runs: float32\
+                          \ or int8."
+                        maxLength: 7
+                        pattern: "^(float32|int8)$"
                         type: "string"
                       queryPrefix:
                         description: "Is put before each query."

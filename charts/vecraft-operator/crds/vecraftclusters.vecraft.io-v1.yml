@@ -5990,6 +5990,10 @@ spec:
                     description: "Selects their Pods."
                     type: "string"
                 type: "object"
+              release:
+                description: "Version and commit of Vecraft, as a gateway last reported\
+                  \ them."
+                type: "string"
               version:
                 description: "Tag of the image that was last rolled out to all Pods."
                 type: "string"

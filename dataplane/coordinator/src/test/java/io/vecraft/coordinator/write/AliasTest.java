@@ -220,11 +220,12 @@ class AliasTest {
 
     Map.of(granted, ErrorCode.PERMISSION_DENIED, embedded, ErrorCode.UNAVAILABLE)
         .forEach((guard, code) -> {
+          String field = code == ErrorCode.UNAVAILABLE ? "embedding" : "";
           var context =
               new WriteContext("g", false, "p", "", 0, RealCluster.soon(), guard, Optional.empty());
           assertRefused(
               code,
-              "",
+              field,
               () -> gateway.upsert(context, "guarded", List.of(record("a", "{}")), Ack.JOURNAL));
           var read =
               new ReadOptions(
@@ -237,7 +238,7 @@ class AliasTest {
                   RealCluster.soon(),
                   guard,
                   Optional.empty());
-          assertRefused(code, "", () -> f.all("guarded", read));
+          assertRefused(code, field, () -> f.all("guarded", read));
         });
     assertThat(f.all("guarded-1")).isEmpty();
     assertThat(f.all("guarded-2")).isEmpty();

@@ -2,10 +2,10 @@ package io.vecraft.index.text;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.search.similarities.Similarity.SimScorer;
-import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.SmallFloat;
 
 /**
@@ -104,7 +104,9 @@ final class BestWindow {
   }
 
   private void addTo(int window, Term term, int frequency) {
-    sums = ArrayUtil.grow(sums, window + 1);
+    if (window >= sums.length) {
+      sums = Arrays.copyOf(sums, 2 * window + 16);
+    }
     sums[window] += term.scorer().score(frequency, cap);
   }
 }

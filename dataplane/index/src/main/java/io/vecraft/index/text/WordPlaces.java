@@ -2,7 +2,6 @@ package io.vecraft.index.text;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class WordPlaces {
   private static final int STEM_LENGTH_MIN = 3;
+  private static final int PAGE = 256;
 
   private final Map<String, Integer> numbers = new LinkedHashMap<>();
   private final Map<String, Integer> prefixes = new LinkedHashMap<>();
   private int terms;
 
-  /** The position of each, later its offset, above the number of its term. */
-  private long[] places = new long[0];
+  /**
+   * The position of each, later its offset, above the number of its term. Pages grow without
+   * copies.
+   */
+  private final List<long[]> pages = new ArrayList<>();
 
   private int size;
   private @Nullable PostingsEnum reused;
@@ -61,11 +64,11 @@ final class WordPlaces {
 
   /** In code points; they ascend. */
   int offset(int place) {
-    return (int) (places[place] >>> Integer.SIZE);
+    return (int) (get(place) >>> Integer.SIZE);
   }
 
   int term(int place) {
-    return (int) places[place];
+    return (int) get(place);
   }
 
   /**
@@ -97,7 +100,7 @@ final class WordPlaces {
       for (int wanted = offset(i); position < wanted; position++) {
         offset = next.nextPosition();
       }
-      places[i] = place(offset, term(i));
+      set(i, place(offset, term(i)));
     }
   }
 
@@ -120,7 +123,7 @@ final class WordPlaces {
             .values()
             .forEach(all -> all.forEach(position -> add(position, number))));
     for (int i = 0; i < size; i++) {
-      places[i] = place(fields.offset(offset(i)), term(i));
+      set(i, place(fields.offset(offset(i)), term(i)));
     }
   }
 
@@ -144,31 +147,39 @@ final class WordPlaces {
 
       @Override
       protected void setPivot(int i) {
-        pivot = places[i];
+        pivot = get(i);
       }
 
       @Override
       protected int comparePivot(int i) {
-        return Long.compare(pivot, places[i]);
+        return Long.compare(pivot, get(i));
       }
 
       @Override
       protected void swap(int i, int j) {
-        long first = places[i];
-        places[i] = places[j];
-        places[j] = first;
+        long first = get(i);
+        set(i, get(j));
+        set(j, first);
       }
     }.sort(0, size);
   }
 
   private void add(int position, int term) {
-    if (size == places.length) {
-      places = Arrays.copyOf(places, Math.max(64, 2 * size));
+    if (size == PAGE * pages.size()) {
+      pages.add(new long[PAGE]);
     }
-    places[size++] = place(position, term);
+    set(size++, place(position, term));
   }
 
   private static long place(int at, int term) {
     return (long) at << Integer.SIZE | term;
+  }
+
+  private long get(int place) {
+    return pages.get(place / PAGE)[place % PAGE];
+  }
+
+  private void set(int place, long value) {
+    pages.get(place / PAGE)[place % PAGE] = value;
   }
 }

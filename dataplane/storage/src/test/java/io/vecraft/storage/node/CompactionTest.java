@@ -232,6 +232,8 @@ class CompactionTest {
         outliveTheWindow();
         write(120);
         long now = journal.barrier();
+        // Versions that are still being applied would be missing from the count.
+        var unused = readers(now);
         int before = versions();
         assertThat(node.compact()).as("seed %d", seed).isPositive();
         assertThat(versions()).as("seed %d", seed).isLessThan(before);

@@ -16,6 +16,7 @@ import io.vecraft.storage.read.StorageNodeView;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ class NodeStatesTest {
                       case "shard" -> SHARD;
                       case "frontier", "knownStamp" -> frontier;
                       case "currentFrom" -> 0L;
+                      case "pending" -> Map.of();
                       case "isCompacting" -> compacting;
                       case "unchangedSince" -> OptionalLong.of(1);
                       case "isTextOverloaded" -> {

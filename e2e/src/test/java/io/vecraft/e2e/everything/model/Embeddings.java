@@ -70,8 +70,16 @@ final class Embeddings {
     for (JsonNode shown : found.path(PASSAGES)) {
       int start = shown.get("start").asInt();
       int end = shown.get("end").asInt();
-      assertThat(expected.path(PASSAGES))
-          .anyMatch(one -> one.get("start").asInt() == start && one.get("end").asInt() == end);
+      if (expected.has(PASSAGES)) {
+        assertThat(expected.path(PASSAGES))
+            .anyMatch(one -> one.get("start").asInt() == start && one.get("end").asInt() == end);
+      } else {
+        assertThat(
+                new HashingEmbedder(8)
+                    .splitter(256, Deadline.afterMillis(600_000))
+                    .split(text(expected).asText(), () -> {}))
+            .contains(new PassageSplitter.Span(start, end));
+      }
       assertThat(shown.get("text").asText())
           .isEqualTo(text(expected).asText().substring(start, end));
     }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,12 +35,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BudgetsTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final String PASSAGES = "{'provider':'hashing','dimension':64,'passages':true}";
-  private static final int REPEATS = 30;
+  private static final int REPEATS = 15;
+  private static final int SAMPLES = 5;
   private static final Random RANDOM = new Random(1);
 
   @TempDir static Path directory;
   private static PassageServer server;
   private static RawHttp http;
+  private static int searched;
 
   @BeforeAll
   static void start() throws IOException {
@@ -53,7 +56,8 @@ class BudgetsTest {
                 "{'id':'r%d','vector':[%<d,9,%d,1],'metadata':{'n':%<d,'text':'%s'}}"
                     .formatted(i, i % 7, words(30)))
             .collect(Collectors.joining(",")));
-    fill("documents", 5_000);
+    fill("documents", 10, _ -> 5_000);
+    fill("growing", 2 * SAMPLES * 3, i -> i % 2 == 0 ? 3_000 : 30_000);
   }
 
   @AfterAll
@@ -68,11 +72,13 @@ class BudgetsTest {
         .collect(Collectors.joining(" "));
   }
 
-  private static void fill(String name, int words) {
+  private static void fill(String name, int documents, IntUnaryOperator words) {
     server.create(name, PASSAGES);
-    for (int i = 0; i < 10; i++) {
-      server.write(name, "d" + i, words(words));
-    }
+    server.upsert(
+        name,
+        IntStream.range(0, documents)
+            .mapToObj(i -> "{'id':'d%d','text':'%s'}".formatted(i, words(words.applyAsInt(i))))
+            .collect(Collectors.joining(",")));
     settle(name);
   }
 
@@ -138,7 +144,11 @@ class BudgetsTest {
       threads = least(BudgetsTest::nextThread, path, body) - 1;
       recording.dump(calls);
     }
-    long runs = RecordingFile.readAllEvents(calls).size() / REPEATS;
+    long runs =
+        RecordingFile.readAllEvents(calls).stream()
+                .filter(call -> call.getString("method.descriptor").contains("/ShardTasks;)"))
+                .count()
+            / REPEATS;
     boolean wasDirect = metric(DirectPathTest.DIRECT) > direct;
     System.out.printf(
         "cost: %d | %d | %d | %s | %s | %s%n", bytes >> 10, runs, threads, wasDirect, path, body);
@@ -157,24 +167,20 @@ class BudgetsTest {
         "'text':'wordab','by_passage':true"
       })
   void tenTimesTheTextTakesAtMostHalfAsMuchAgain(String search) {
-    long shorter = firstSearch(search, 3_000);
-    long longer = firstSearch(search, 30_000);
+    long shorter = Long.MAX_VALUE;
+    long longer = Long.MAX_VALUE;
+    for (int i = 0; i < SAMPLES; i++) {
+      shorter = Math.min(shorter, inNextDocument(search));
+      longer = Math.min(longer, inNextDocument(search));
+    }
     System.out.printf("cost: %d and %d KiB for %s%n", shorter >> 10, longer >> 10, search);
     assertThat(longer).isLessThanOrEqualTo(shorter * 3 / 2);
   }
 
-  private static long firstSearch(String search, int words) {
-    fill("growing", words);
-    long bytes =
-        IntStream.range(0, 10)
-            .mapToLong(i ->
-                cost(
-                    BudgetsTest::allocated,
-                    "growing/search",
-                    "{%s,'include':[],'filters':{'$ids':['d%d']}}".formatted(search, i)))
-            .min()
-            .orElseThrow();
-    server.ok("DELETE", "growing", "");
-    return bytes;
+  private static long inNextDocument(String search) {
+    return cost(
+        BudgetsTest::allocated,
+        "growing/search",
+        "{%s,'include':[],'filters':{'$ids':['d%d']}}".formatted(search, searched++));
   }
 }

@@ -121,12 +121,12 @@ class RestAccessTest {
     assertThat(routes.keySet()).containsAll(BODIES.keySet());
     assertThat(routes.keySet().stream().filter(route -> routes.get(route).isPublic()))
         .containsExactly(
-            "POST /v1/sessions",
-            "POST /v1/codes/redeem",
             "GET /healthz",
             "GET /readyz",
             "GET /metrics",
-            "GET /openapi.json");
+            "GET /openapi.json",
+            "POST /v1/sessions",
+            "POST /v1/codes/redeem");
     try (Standalone server = start(true, AccessMatrix.LIMITS)) {
       var http = new RawHttp(server.port());
       var matrix =
