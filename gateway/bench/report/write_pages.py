@@ -1,8 +1,7 @@
 """Writes the figures of the reports in this folder into the manual and the README.
 
-The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. All reports are of the
-commit in the file `commit`, except the matrix, which has `matrix.commit`. A place whose report is
-missing says so.
+The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. A report is of the
+commit in `NAME.commit`, or else of that in `commit`. A place whose report is missing says so.
 """
 
 from __future__ import annotations
@@ -17,14 +16,20 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 HOME = HERE.parents[2]
-PAGES = (
-    HOME / "docs/reference/benchmarks.md",
-    HOME / "docs/concepts/scaling.md",
-    HOME / "README.md",
-)
+PAGES = (HOME / "docs/reference/benchmarks.md", HOME / "README.md")
 PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 PEER = "qdrant-edge-py"
 README_ROUNDS_MIN = 3
+FOLDER_TITLES = {
+    "by words s": "the folder can be searched after, s",
+    "all vectors s": "all passages are embedded after, s",
+    "wrong first": "share of questions whose first passage lacks the answer",
+    "P50 ms": "a question right after the sync, P50 ms",
+    "later P50 ms": "a question of a later script, P50 ms",
+    "later script s": "first answer of a later script, s",
+    "cold script s": "first answer with no server running, s",
+    "peak MiB": "peak memory, MiB",
+}
 
 Row = dict[str, Any]
 Line = Sequence[str | float]
@@ -78,7 +83,7 @@ def origin(report: str, commit_file: str) -> str:
 
 
 def machine() -> str:
-    return f"All figures are of {origin('notebook', 'commit')}.\n"
+    return f"Unless a section names its commit, it is of {origin('notebook', 'commit')}.\n"
 
 
 def ours_and_peer() -> tuple[Row, Row]:
@@ -91,26 +96,32 @@ def ours_and_peer() -> tuple[Row, Row]:
 
 
 def summary() -> str:
-    both, data = ours_and_peer(), read("notebook")["notebook_set"]
+    both = [row for row in read("folder")["folder"] if row["package"] in ("vecraft", PEER)]
+    if len(both) < 2 or min(row["rounds"] for row in both) < README_ROUNDS_MIN:
+        sys.exit(f"folder.json needs {README_ROUNDS_MIN} rounds of vecraft and {PEER}")
+    size = "The folder has {files} articles with {passages:,} passages.\n\n"
+    return size.format(**read("folder")["size"]) + by_package(both, FOLDER_TITLES)
 
-    def line(what: str, figure: str, unit: str, recall: str = "") -> Line:
-        def cell(row: Row) -> str:
-            return f"{number(row[figure])} {unit}" + (recall and f" (recall {row[recall]:.3f})")
 
-        return [what, *map(cell, both)]
-
-    subject = f"{data['vectors']:,} sentence embeddings of {data['dimension']} dimensions"
-    many = f"{data['queries']:,} queries in one call"
-    return table(
-        [f"from Python, default settings, {subject}", "Vecraft", f"{PEER} {both[1]['version']}"],
-        [
-            line("warm server: one query, P50", "P50 ms", "ms", "recall"),
-            line(f"warm server: {many}", "one call queries/s", "queries/s", "one call recall"),
-            line("warm server, left by the last script: first answer", "next answer s", "s"),
-            line("no server running: first answer", "first answer s", "s"),
-            line("no server running: import, until all is indexed", "indexed s", "s"),
-        ],
+def folder() -> str:
+    titles = (
+        {"rounds": "rounds"}
+        | FOLDER_TITLES
+        | {
+            "P99 ms": "a question right after the sync, P99 ms",
+            "lingering MiB": "memory between scripts, MiB",
+        }
     )
+    return f"These figures are of {origin('folder', 'folder.commit')}.\n\n" + by_package(
+        read("folder")["folder"], titles
+    )
+
+
+def whole(report: str, *names: str) -> str:
+    """Tables of a report with all their columns."""
+    tables = [columns(rows, *rows[0]) for rows in map(read(report).__getitem__, names)]
+    commit = (HERE / f"{report}.commit").read_text().strip()
+    return "\n".join([f"These figures are of commit {commit}.\n", *tables])
 
 
 def python_ratios() -> Iterator[Line]:
@@ -256,6 +267,11 @@ FIGURES: dict[str, Callable[[], str]] = {
     ),
     "access": lambda: cases("access"),
     "text": text,
+    "folder": folder,
+    "models": lambda: whole("models", "cosines", "reranker"),
+    "precision": lambda: whole("precision", "precision"),
+    "thresholds": lambda: whole("precision", "thresholds"),
+    "costs": lambda: whole("costs", "idle", "edits"),
     "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
     "journal": journal,
     "matrix": matrix,

@@ -59,7 +59,11 @@ public final class Passages implements Feature {
               /* exact= */ true);
           for (JsonNode hit : answer.get("results")) {
             int stored = view.records().get(hit.get("id").asText()).path("passages").size();
-            assertThat(hit.path("passages")).hasSize(Math.min(SHOWN, stored));
+            // The texts are so short that without a model each is one passage.
+            JsonNode text = hit.at("/metadata/text");
+            boolean isSplit =
+                !view.definition().has("embedding") && text.isTextual() && !text.asText().isBlank();
+            assertThat(hit.path("passages")).hasSize(isSplit ? 1 : Math.min(SHOWN, stored));
             if (stored > 0) {
               assertThat(hit.at("/passages/0/score").asDouble())
                   .isCloseTo(hit.get("score").asDouble(), within(1e-4));
