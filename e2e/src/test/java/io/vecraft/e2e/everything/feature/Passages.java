@@ -62,7 +62,9 @@ public final class Passages implements Feature {
             // The texts are so short that without a model each is one passage.
             JsonNode text = hit.at("/metadata/text");
             boolean isSplit =
-                !view.definition().has("embedding") && text.isTextual() && !text.asText().isBlank();
+                !view.table().definition().has("embedding")
+                    && text.isTextual()
+                    && !text.asText().isBlank();
             assertThat(hit.path("passages")).hasSize(isSplit ? 1 : Math.min(SHOWN, stored));
             if (stored > 0) {
               assertThat(hit.at("/passages/0/score").asDouble())
