@@ -226,6 +226,7 @@ def test_words_come_first_and_vectors_follow_after_a_kill(program, tmp_path, ser
             docs.sync(tmp_path / "book", wait=False)
         assert docs.search_passages("boiler", mode="text")[0].text == text
         assert docs.info().vectors_pending["records"] == 1
+    server.run("export", "docs", "copy.jsonl")
     server.kill()
     embedded.clear()
     with vecraft.connect(program.serve("--data", "data", "--embedding-url", url).endpoint) as db:
@@ -233,3 +234,5 @@ def test_words_come_first_and_vectors_follow_after_a_kill(program, tmp_path, ser
         assert docs.sync(tmp_path / "book").unchanged == ["heat.txt"]
         assert embedded == [text] and not docs.info().vectors_pending
         assert docs.search_passages(text, score_threshold=0.99)[0].id == "book/heat.txt"
+        [copy], [original] = db.import_file(tmp_path / "copy.jsonl").scroll(), docs.scroll()
+        assert (copy.metadata, copy.passages) == (original.metadata, original.passages)

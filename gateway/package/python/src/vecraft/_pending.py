@@ -35,14 +35,13 @@ def remaining(
     while True:
         own = count() if count else sys.maxsize
         state = (client.get_collection(collection).vectors_pending if own else None) or {}
-        # In a cluster the description may be a moment behind a write.
-        is_behind = count and own and not state and pause < _POLL_SECONDS_MAX
-        left = own if is_behind else min(own, state.get("records", 0))
+        left = own if count and not state else min(own, state.get("records", 0))
         if left != last or not state.get("error"):
             since = time.monotonic()
         if left != last:
             yield (last := left)
-        if not left or state.get("blocked"):
+        # The description may be a moment behind a write, and a role's filter hides it altogether.
+        if not left or (pause >= _POLL_SECONDS_MAX and (not state or state.get("blocked"))):
             return
         if time.monotonic() - since > _PATIENCE_SECONDS:
             raise UnavailableError(

@@ -45,7 +45,10 @@ final class PassageRanking {
         .setByPassage(asked.getByPassage().toBuilder().setWanted(end))
         .clearOffset()
         .clearShortFirstPage()
-        .setK(asked.getByPassage().hasMinScore() ? Math.max(2 * end, RECORDS_WITH_THRESHOLD) : end)
+        .setK(
+            asked.getByPassage().hasMinScore()
+                ? Math.clamp(2L * end, RECORDS_WITH_THRESHOLD, QueryLimits.CANDIDATES_DEFAULT)
+                : end)
         .setPassages(asked.hasPassages() ? Math.min(end, asked.getPassages()) : end)
         .build();
   }

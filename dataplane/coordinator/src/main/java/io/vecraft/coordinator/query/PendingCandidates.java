@@ -45,7 +45,16 @@ record PendingCandidates(String column, Rounds rounds) {
                           record ->
                               record.getVectorsList().stream().anyMatch(NamedVector::getPending))
                       .keySet());
-          if (2 * waiting.size() > hits.size()) {
+          // A list by vectors has no record that waits, so it would hide their share.
+          long candidates =
+              IntStream.range(0, lists.size())
+                  .filter(i -> others.get(i) > 0)
+                  .boxed()
+                  .flatMap(i -> lists.get(i).hits().stream())
+                  .map(Candidate::id)
+                  .distinct()
+                  .count();
+          if (2L * waiting.size() > candidates) {
             then.accept(new Fusion(fusion.method(), others, fusion.rrfK()).fuse(lists));
             return;
           }

@@ -105,7 +105,7 @@ final class TreeRun {
     // Words alone are sorted and counted over all matches; a threshold comes as near as it can.
     return wantsAllMatches()
         ? QueryLimits.CANDIDATES_MAX
-        : Math.max(QueryLimits.CANDIDATES_DEFAULT, request.getK());
+        : Math.max(QueryLimits.CANDIDATES_DEFAULT, asked.getK());
   }
 
   private boolean wantsAllMatches() {

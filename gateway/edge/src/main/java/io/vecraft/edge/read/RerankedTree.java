@@ -63,15 +63,17 @@ final class RerankedTree {
         collection.getTextFieldsCount() == 0
             ? List.of(TextFields.DEFAULT)
             : collection.getTextFieldsMap().keySet().stream().sorted().toList();
+    // What the reranker reads must not depend on what the answer includes.
     this.hasPassages =
-        TextFields.showsPassages(
-                collection, asked.getInclude().getMetadata() && asked.getFieldsCount() == 0)
-            && !asked.hasByPassage();
+        TextFields.showsPassages(collection, /* withMetadata= */ false) && !asked.hasByPassage();
     if (!collection.hasReranker()) {
       throw invalid("the collection has no reranker; add one to its definition");
     }
     if (asked.getOrderByCount() > 0 || asked.hasGroupBy()) {
       throw invalid("rerank excludes order_by and group_by");
+    }
+    if (asked.hasByPassage() && hits > QueryLimits.CANDIDATES_DEFAULT) {
+      throw invalid("by_passage reranks at most " + QueryLimits.CANDIDATES_DEFAULT + " passages");
     }
     if (asked.getK() > hits) {
       throw invalid("k is %d, but only %d hits are reranked".formatted(asked.getK(), hits));
@@ -182,14 +184,15 @@ final class RerankedTree {
   /** A model cuts the end of a document, so short fields such as a title come first. */
   private String document(StoredRecord record) {
     byte[] metadata = record.getMetadata().toByteArray();
+    List<FoundPassage> best =
+        hasPassages || asked.hasByPassage() ? record.getPassagesList() : List.of();
     Stream<String> fields =
         textFields.stream()
-            .filter(field -> record.getPassagesCount() == 0 || !field.equals(TextFields.DEFAULT))
+            .filter(field -> best.isEmpty() || !field.equals(TextFields.DEFAULT))
             .map(
                 field -> String.join("\n", FieldTexts.of(metadata, FieldPath.parse(field)).texts()))
             .sorted(Comparator.comparingInt(String::length));
-    Stream<String> passages =
-        record.getPassagesList().stream().limit(PASSAGES).map(FoundPassage::getText);
+    Stream<String> passages = best.stream().limit(PASSAGES).map(FoundPassage::getText);
     String text =
         Stream.concat(fields, passages)
             .filter(part -> !part.isBlank())

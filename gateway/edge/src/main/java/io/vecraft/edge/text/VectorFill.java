@@ -58,6 +58,11 @@ final class VectorFill {
   private static final long PAUSE_MS_MAX = 30_000;
   private static final long REPORT_MS = 500;
 
+  /**
+   * From this pause on, a step has failed so often that the cause may be its record or its shard.
+   */
+  private static final long SKIP_PAUSE_MS = 2_000;
+
   private record Text(String text, PassageDraft draft) {}
 
   private final FillWriter writer;
@@ -79,6 +84,7 @@ final class VectorFill {
 
   private boolean attachedInPass;
   private String leftOut = "";
+  private String failure = "";
   private long missing = -1;
   private long pending;
   private boolean blocked;
@@ -108,6 +114,7 @@ final class VectorFill {
     if (blocked && (pending > before || progresses.of(target).isEmpty())) {
       shards.clear();
       blocked = false;
+      failure = "";
       pause = Deadline.afterMillis(0);
     }
     if (!pause.passed()) {
@@ -131,6 +138,10 @@ final class VectorFill {
           target,
           e.code() == ErrorCode.MOVED ? leftOut : e.reason(),
           e.code() == ErrorCode.INVALID_ARGUMENT);
+      if (!target.isNew() && pauseMs >= SKIP_PAUSE_MS) {
+        failure = e.reason();
+        skip();
+      }
       if (e.pauseMs() > TimeUnit.NANOSECONDS.toMillis(pause.remainingNanos())) {
         pause = Deadline.afterMillis(e.pauseMs());
       }
@@ -138,9 +149,35 @@ final class VectorFill {
     return true;
   }
 
+  /** Leaves what keeps failing to the next pass, so that it does not hold up all other records. */
+  private void skip() {
+    if (page.isEmpty()) {
+      shards.poll();
+      after = Optional.empty();
+    } else if (singly) {
+      page.pollFirstEntry();
+    }
+    singly = true;
+  }
+
+  private long count(FillTarget target, int shard) {
+    try {
+      return writer.countMissing(target, shard);
+    } catch (VecraftException e) {
+      if (target.isNew()) {
+        throw e;
+      }
+      // Reading the shard reports the error, when its turn comes.
+      return 1;
+    }
+  }
+
   private void beginPass(FillTarget target, List<Integer> serving) {
     // The reported error may quote a text that is erased now.
-    blocked &= erasureStamp == target.collection().getErasureStamp();
+    if (erasureStamp != target.collection().getErasureStamp()) {
+      blocked = false;
+      failure = "";
+    }
     erasureStamp = target.collection().getErasureStamp();
     made.clear();
     shards.clear();
@@ -151,14 +188,14 @@ final class VectorFill {
     if (missing < 0 && target.isNew()) {
       writer.fence(target.collection());
     }
-    missing = serving.stream().mapToLong(shard -> writer.countMissing(target, shard)).sum();
+    missing = serving.stream().mapToLong(shard -> count(target, shard)).sum();
     if (missing == 0) {
       finish(target);
       return;
     }
     shards.addAll(serving);
     if (!blocked) {
-      report(target, "");
+      report(target, failure);
     }
   }
 
@@ -242,7 +279,8 @@ final class VectorFill {
         interruptibly.execute(() -> embed(target, open));
       }
     } catch (VecraftException e) {
-      if (!e.field().equals(Optional.of(TextFields.DEFAULT))) {
+      if (!e.field().equals(Optional.of(TextFields.DEFAULT))
+          && e.code() != ErrorCode.LIMIT_EXCEEDED) {
         throw e;
       }
       if (some.size() == 1) {
@@ -283,6 +321,7 @@ final class VectorFill {
     missing = Math.max(0, missing - values.size());
     boolean hadFailed = pauseMs > PAUSE_MS;
     attachedInPass = true;
+    failure = "";
     blocked = false;
     pauseMs = PAUSE_MS;
     if (hadFailed || nextReport.passed()) {

@@ -117,7 +117,7 @@ final class JsonRecords {
           || options.shape().indexesOnly()) {
         return exported(object, place, where);
       }
-      object.remove("version");
+      object.remove(List.of("version", "embed_later"));
     }
     if (isJson && object.path(options.idField()).isObject()) {
       throw new ImportException(where + " is not a record" + hint(object));
@@ -178,7 +178,13 @@ final class JsonRecords {
         id(Optional.of(object.path("id")), where),
         false,
         Optional.ofNullable(object.get("vector")).map(json -> vector(json, where)),
-        Optional.empty(),
+        object.has("embed_later")
+            ? options
+                .shape()
+                .sent(
+                    Optional.ofNullable(object.at("/metadata/text").textValue()),
+                    (ObjectNode) object.get("metadata"))
+            : Optional.empty(),
         object.path("metadata").toString().getBytes(StandardCharsets.UTF_8),
         Optional.ofNullable(object.get(TargetShape.VECTORS)).map(JsonNode::toString),
         Optional.ofNullable(object.get("passages")).map(JsonNode::toString));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Preconditions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,14 +128,17 @@ class PendingVectorsTest {
     server.create("most", server.byService());
     refuse("cedar");
     server.write("most", "first", "apple");
+    server.write("most", "second", "pear");
     later("most", "a", text("cedar"));
     later("most", "b", text("cedar", "other"));
     JsonNode hits = search("most", "cedar", "").get("results");
-    assertThat(hits.findValuesAsText("id")).containsExactly("a", "b", "first");
+    assertThat(hits.findValuesAsText("id"))
+        .startsWith("a", "b")
+        .containsExactlyInAnyOrder("a", "b", "first", "second");
     assertThat(hits.at("/2/score").asDouble()).isZero();
 
     switchTo("most", HASHING);
-    assertThat(server.near("most", "cedar", "")).hasSize(3);
+    assertThat(server.near("most", "cedar", "")).hasSize(4);
     server.ok("DELETE", "most", "");
   }
 
@@ -202,5 +206,19 @@ class PendingVectorsTest {
     later("words", "c", text("elder"));
     awaitPending("words", 0);
     assertThat(server.near("words", "elder", "").at("/0/id").asText()).isEqualTo("c");
+  }
+
+  @Test
+  void aTextOnWhichTheServiceCrashesHoldsUpNoOther() {
+    server.create("crash", server.byService());
+    server.service.refuses =
+        texts -> {
+          Preconditions.checkState(!texts.contains("cedar"), "a planned crash");
+          return false;
+        };
+    later("crash", "a", "cedar");
+    later("crash", "b", "apple");
+    await().atMost(Duration.ofMinutes(3)).until(() -> server.read("crash", "b").has("passages"));
+    server.ok("DELETE", "crash", "");
   }
 }

@@ -184,6 +184,11 @@ public final class FeatureLevels {
     if (Standby.isFirst(definition)) {
       return new Need(LATE_VECTORS, "a first embedding", "standby_embedding");
     }
+    // The settings are compact JSON, in which only a key has this form.
+    if ((definition.getEmbeddingJson() + definition.getStandby().getJson())
+        .contains(",\"precision\":")) {
+      return new Need(LATE_VECTORS, "a model with a precision", "embedding.precision");
+    }
     if (definition.getLastColumn() != 0) {
       return new Need(DOCUMENTS, "a standby embedding", "standby_embedding");
     }

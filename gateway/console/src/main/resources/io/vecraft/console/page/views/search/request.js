@@ -63,8 +63,10 @@ export async function search(scope, params, pinned, signal) {
   const byWords = plan.sources.every(({ kind }) => kind === "words");
   const facet = byWords ? { limit: FACET_VALUES } : { limit: FACET_VALUES, scope: "filter" };
 
+  // Other records are shown by their highlights, which cover all text fields.
+  const hasDocuments = scope.collection.embedding ? scope.collection.embedding.passages : "sync.names" in (scope.collection.text_fields ?? {});
   /** @param {number} passages */
-  const showing = (passages) => (scope.collection.embedding?.passages ? { passages } : {});
+  const showing = (passages) => (hasDocuments ? { passages } : scope.collection.dimension ? {} : { passages: 0 });
   /** @param {any} node */
   const pageQuery = (node) => ({
     ...(node ? { query: node } : {}),
