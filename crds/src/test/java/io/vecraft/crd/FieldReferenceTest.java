@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generates docs/reference/kubernetes-fields.md from the definitions of the custom resources; {@code
- * -Dvecraft.update=true} writes it.
+ * Generates docs/reference/kubernetes-fields.md from the definitions of the custom resources;
+ * {@code -Dvecraft.update=true} writes it.
  */
 class FieldReferenceTest {
   private static final Path DEFINITIONS = Path.of("target/classes/META-INF/fabric8");

@@ -124,7 +124,8 @@ class ClusterDiskUseTest {
         assertWithin(folder.toPath(), consensus ? JOURNAL_BYTES / 4 : KEEP_BYTES + SEGMENT_BYTES);
       }
     }
-    // docs/concepts/storage.md, "Checkpoints": two checkpoints, in which a third of the versions may be old.
+    // docs/concepts/storage.md, "Checkpoints": two checkpoints, in which a third of the versions
+    // may be old.
     int version = 108 + 14 + "r1399{\"text\":\"\"}".length() + TEXT + 4 * 2 + 8 * LINKS + 6 + 24;
     for (LocalProcess storage : SmallCluster.processes(cluster, "storage")) {
       assertWithin(data.resolve(storage.name()), 3L * (RECORDS + WRITTEN_PER_DAY) * version);

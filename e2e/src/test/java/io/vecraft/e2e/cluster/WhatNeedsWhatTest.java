@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The table "What needs what" of docs/operations/cluster.md, row by row, on one cluster of real processes:
- * what an operation does not need is killed, and it succeeds; what it needs is killed, and its
- * error says so.
+ * The table "What needs what" of docs/operations/cluster.md, row by row, on one cluster of real
+ * processes: what an operation does not need is killed, and it succeeds; what it needs is killed,
+ * and its error says so.
  */
 class WhatNeedsWhatTest {
   /** Of the codes that tell a client to ask again. */

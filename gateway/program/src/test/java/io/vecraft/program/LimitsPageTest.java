@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generates the tables of docs/reference/limits.md; {@code -Dvecraft.update=true} writes them. The place of a
- * row and its last cell are the page's own. A new limit gets a row at the end of the first table,
- * or of the last if it is one of the engine.
+ * Generates the tables of docs/reference/limits.md; {@code -Dvecraft.update=true} writes them. The
+ * place of a row and its last cell are the page's own. A new limit gets a row at the end of the
+ * first table, or of the last if it is one of the engine.
  */
 class LimitsPageTest {
   private static final Path PAGE = Path.of("../../docs/reference/limits.md");

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.apache.lucene.util.SmallFloat;
 
 /**
- * Typos, prefixes, synonyms and exact matches as docs/reference/text-fields.md describes them, by reading every
- * record. It takes only the terms of a text from the product.
+ * Typos, prefixes, synonyms and exact matches as docs/reference/text-fields.md describes them, by
+ * reading every record. It takes only the terms of a text from the product.
  */
 final class WordsModel {
   /** No query has the member of two words. */

@@ -79,7 +79,9 @@ final class ShardTextEngine implements TextEngine {
     return size().segments();
   }
 
-  /** The bound of docs/operations/sizing.md, if the stored and ended versions have so many words. */
+  /**
+   * The bound of docs/operations/sizing.md, if the stored and ended versions have so many words.
+   */
   long bytesByFormula(long versions, long words) {
     return 12 * versions + 4 * words + size().terms() * (12 + GeneratedTexts.WORD_BYTES_MAX);
   }

@@ -18,7 +18,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Generates docs/reference/cli-reference.md from the commands; {@code -Dvecraft.update=true} writes it. */
+/**
+ * Generates docs/reference/cli-reference.md from the commands; {@code -Dvecraft.update=true} writes
+ * it.
+ */
 class CommandReferenceTest {
   private static final Path PAGE = Path.of("../../docs/reference/cli-reference.md");
   private static final String INTRODUCTION =

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The definitions, the operator and a cluster of a release are upgraded by the steps of
- * docs/operations/kubernetes.md, while clients write and read. Definitions belong to a whole Kubernetes, so
- * each test starts its own.
+ * docs/operations/kubernetes.md, while clients write and read. Definitions belong to a whole
+ * Kubernetes, so each test starts its own.
  */
 @Tag("kubernetes")
 @Tag("last_tier")

@@ -232,7 +232,10 @@ class ShardTextTest {
     }
   }
 
-  /** The formula of docs/operations/sizing.md, for a small vocabulary and for words that never repeat. */
+  /**
+   * The formula of docs/operations/sizing.md, for a small vocabulary and for words that never
+   * repeat.
+   */
   @Test
   void memoryFollowsTheFormula() {
     var random = new Random(1);
