@@ -54,9 +54,15 @@ class OnnxModel:
             importlib.import_module, ("numpy", "onnxruntime", "tokenizers")
         )
         editable = tokenizers.Tokenizer.from_file(tokenizer)
-        editable.truncation = tokenizers.Truncation(max_length=tokens_max)
-        editable.padding = None
-        self.tokenizer = editable.compile()
+        if hasattr(editable, "compile"):
+            editable.truncation = tokenizers.Truncation(max_length=tokens_max)
+            editable.padding = None
+            self.tokenizer = editable.compile()
+        else:
+            # fastembed installs a version before 1.0.
+            editable.enable_truncation(tokens_max)
+            editable.no_padding()
+            self.tokenizer = editable
         self.session = runtime.InferenceSession(weights, providers=["CPUExecutionProvider"])
 
     def tokens(self, texts: list[str]) -> list[list[int]]:
