@@ -98,6 +98,7 @@ def run(work: str, pause: str, name: str, folder: str) -> Figures:
     asked = json.loads(Path(work, "questions.json").read_text())
     found = zip(asked["first"] + asked["later"], first["best"] + later["best"], strict=True)
     return {
+        "version": importlib.import_module("databases").version(name),
         "by words s": first["words"],
         "all vectors s": first["answered"],
         "P50 ms": median(first["ms"]),

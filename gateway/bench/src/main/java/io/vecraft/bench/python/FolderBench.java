@@ -54,7 +54,10 @@ public record FolderBench(int documents, int questions, int pauseSeconds, List<S
         .contest()
         .of(Contest.OURS)
         .getFirst()
-        .forEachEntry((column, _) -> {
+        .forEachEntry((column, figure) -> {
+          if (!figure.isNumber()) {
+            return;
+          }
           String theirs = column.replace("lingering", "peak");
           Table.Row row = results.row(ratios, column);
           results.contest().engines().stream()
