@@ -28,7 +28,8 @@ FOLDER_TITLES = {
     "later P50 ms": "a question of a later script, P50 ms",
     "later script s": "first answer of a later script, s",
     "cold script s": "first answer with no server running, s",
-    "peak MiB": "peak memory, MiB",
+    "peak MiB": "peak memory of the first script and its server, MiB",
+    "lingering MiB": "memory of the server that waits for the next script, MiB",
 }
 
 Row = dict[str, Any]
@@ -109,7 +110,6 @@ def folder() -> str:
         | FOLDER_TITLES
         | {
             "P99 ms": "a question right after the sync, P99 ms",
-            "lingering MiB": "memory between scripts, MiB",
         }
     )
     return f"These figures are of {origin('folder', 'folder.commit')}.\n\n" + by_package(
