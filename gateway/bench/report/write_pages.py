@@ -146,7 +146,8 @@ def wheel_ratios() -> Iterator[Line]:
         ("first answer of a script, no server running", "first answer s"),
         ("`vecraft collection list`", "collection list s"),
     ):
-        yield what, "the previous release", read("wheels")[figure]["ratio"]
+        (row,) = where(read("wheels")["wheels"], {"figure": figure})
+        yield what, "the previous release", row["ratio"]
 
 
 def hybrid_ratios() -> Iterator[Line]:

@@ -15,6 +15,8 @@ from typing import Any
 import numpy as np
 import vecraft
 
+import reporting
+
 MODELS = (
     "sentence-transformers/all-MiniLM-L6-v2",
     "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2",
@@ -59,13 +61,13 @@ def main() -> None:
         for line in (folder / name).read_bytes().splitlines()[: given.texts]
     ]
     library = importlib.import_module("sentence_transformers")
+    reporting.begin(
+        vars(given) | {"texts": len(texts), "sentence-transformers": library.__version__}
+    )
     with tempfile.TemporaryDirectory() as work, vecraft.connect(Path(work, "data")) as db:
-        report = {
-            "plan": {"texts": len(texts), "sentence-transformers": library.__version__},
-            "cosines": [cosines(db, library, model, texts) for model in MODELS],
-            "reranker": [reranked(db, library, texts)],
-        }
-    print(json.dumps(report, indent=2))
+        reporting.add("cosines", *(cosines(db, library, model, texts) for model in MODELS))
+        reporting.add("reranker", reranked(db, library, texts))
+    reporting.finish()
 
 
 if __name__ == "__main__":

@@ -7,15 +7,14 @@ for both. Times are those of the wall clock, from the start of the process. Prin
 from __future__ import annotations
 
 import argparse
-import contextlib
-import json
-import re
-import statistics
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable
 from pathlib import Path
+
+import reporting
+import running
 
 FILL = """
 import sys, time, numpy, vecraft
@@ -54,38 +53,10 @@ def list_seconds(environment: Path, endpoint: str) -> float:
     return time.monotonic() - began
 
 
-@contextlib.contextmanager
-def server(environment: Path, folder: Path) -> Iterator[str]:
-    """Yields the endpoint of a server with one collection, which is idle between commands."""
-    program = str(environment / "bin/vecraft")
-    command = [program, "standalone", "--port", "0", "--data", str(folder)]
-    with subprocess.Popen(
-        command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True
-    ) as process:
-        try:
-            assert process.stdout
-            lines = map(re.compile(r"ready at (http://\S+)").search, process.stdout)
-            endpoint = next(line[1] for line in lines if line)
-            output(
-                program, "collection", "create", "notes", "--dimension=8", "--endpoint", endpoint
-            )
-            yield endpoint
-        finally:
-            process.kill()
-
-
-def compare(rounds: int, turn: Callable[[int], float]) -> dict[str, float]:
+def compare(figure: str, rounds: int, turn: Callable[[int], float]) -> None:
     """`turn` gets 0 for this wheel, and 1 for the other. A first round does not count."""
-    pairs: Sequence[tuple[float, float]] = [(turn(0), turn(1)) for _ in range(1 + rounds)][1:]
-    ratios = [this / other for this, other in pairs]
-    figures = {
-        "this": statistics.median(this for this, _ in pairs),
-        "other": statistics.median(other for _, other in pairs),
-        "ratio": statistics.median(ratios),
-        "lowest ratio": min(ratios),
-        "highest ratio": max(ratios),
-    }
-    return {name: round(value, 3) for name, value in figures.items()}
+    pairs = [(turn(0), turn(1)) for _ in range(1 + rounds)][1:]
+    reporting.add("wheels", reporting.compared(figure, pairs))
 
 
 def main() -> None:
@@ -95,16 +66,24 @@ def main() -> None:
     parser.add_argument("embeddings", type=Path, help="a .npy file with a row for each vector")
     parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
+    reporting.begin(vars(options))
     wheels = (options.this, options.other)
     with tempfile.TemporaryDirectory() as work:
         folders = (Path(work, "this"), Path(work, "other"))
         for wheel, folder in zip(wheels, folders, strict=True):
             output(wheel / "bin/python", "-c", FILL, folder, options.embeddings)
-        answers = compare(options.rounds, lambda i: first_answer_seconds(wheels[i], folders[i]))
-        with server(options.this, Path(work, "listed")) as endpoint:
-            lists = compare(options.rounds, lambda i: list_seconds(wheels[i], endpoint))
-    figures = {"rounds": options.rounds, "first answer s": answers, "collection list s": lists}
-    print(json.dumps(figures, indent=2))
+        compare(
+            "first answer s", options.rounds, lambda i: first_answer_seconds(wheels[i], folders[i])
+        )
+        program = options.this / "bin/vecraft"
+        with running.server(Path(work, "listed"), launcher=program) as (endpoint, _):
+            output(
+                program, "collection", "create", "notes", "--dimension=8", "--endpoint", endpoint
+            )
+            compare(
+                "collection list s", options.rounds, lambda i: list_seconds(wheels[i], endpoint)
+            )
+    reporting.finish()
 
 
 if __name__ == "__main__":

@@ -3,20 +3,18 @@
 import collections
 import contextlib
 import dataclasses
-import http.client
-import json
+import http
 import os
 import pathlib
 import re
 import signal
-import threading
 import time
-import urllib.parse
 import uuid
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import running
+from rest import Client, Refused
 
 CLOCK_GROUP = ("journal-1", "journal-2", "journal-3")
 PATIENCE_S = 240
@@ -51,7 +49,6 @@ class Cluster:
     def __init__(self, directory: pathlib.Path) -> None:
         self.directory = directory
         self._processes: dict[str, Any] = {}
-        self._of_thread = threading.local()
         self._handles: list[int] = []
 
     def up(self, *options: str) -> None:
@@ -61,6 +58,7 @@ class Cluster:
         running.vecraft("cluster", "up", f"--directory={self.directory}", *shape, *options)
         self._processes = {p["name"]: p for p in running.processes(self.directory)}
         self._handles += map(os.pidfd_open, self.pids())
+        self._gateway = Client(self._processes["gateway-1"]["health"])
 
     def pids(self) -> list[int]:
         return [process["pid"] for process in self._processes.values()]
@@ -71,38 +69,24 @@ class Cluster:
     def data_nodes(self) -> list[str]:
         return [name for name in self._journal_nodes() if name not in CLOCK_GROUP]
 
-    def _connect(self, name: str) -> http.client.HTTPConnection:
-        address = urllib.parse.urlsplit(self._processes[name]["health"]).netloc
-        return http.client.HTTPConnection(address, timeout=PATIENCE_S)
-
     def call(self, method: str, path: str, body: object = None) -> Any:
         """Calls the gateway, over one connection for each thread."""
-        own = self._of_thread
-        # The gateway closes a connection that is idle.
-        if time.monotonic() > getattr(own, "fresh_until", 0):
-            own.connection = self._connect("gateway-1")
-        headers = {"Content-Type": "application/json", "X-Request-Id": str(uuid.uuid4())}
-        content = None if body is None else json.dumps(body)
-        for _ in range(ATTEMPTS):
-            own.connection.request(method, "/v1" + path, content, headers)
-            response = own.connection.getresponse()
-            answer = response.read()
-            if response.status != http.HTTPStatus.SERVICE_UNAVAILABLE:
-                break
-            print(f"repeating {method} {path}: {answer!r}", flush=True)
-        own.fresh_until = time.monotonic() + 5
-        if response.status >= 300:
-            raise RuntimeError(f"{method} {path}: {response.status} {answer}")
-        return json.loads(answer)
+        request = (method, "/v1" + path, body, str(uuid.uuid4()))
+        for _ in range(ATTEMPTS - 1):
+            try:
+                return self._gateway.call(*request)
+            except Refused as refusal:
+                if refusal.status != http.HTTPStatus.SERVICE_UNAVAILABLE:
+                    raise
+                print(f"repeating {refusal}")
+        return self._gateway.call(*request)
 
     def partitions(self, role: str) -> list[Any]:
         return [p for p in self.call("GET", "/journal")["partitions"] if p["role"] == role]
 
     def _metrics(self, name: str) -> dict[str, collections.Counter[str]]:
         """By the name without its prefix, then by partition."""
-        with contextlib.closing(self._connect(name)) as connection:
-            connection.request("GET", "/metrics")
-            text = connection.getresponse().read().decode()
+        text = Client(self._processes[name]["health"], reuse=False).text("GET", "/metrics")
         found: dict[str, collections.Counter[str]] = collections.defaultdict(collections.Counter)
         line = r'^vecraft_(?:journal_partition|storage)_(\w+)(?:\{partition="(\d+)",?\})? (\d\S*)$'
         for metric, partition, value in re.findall(line, text, re.MULTILINE):

@@ -4,7 +4,7 @@
   erasure_cost.py [--vectors N] [--dimension N]
 
 The vectors are uniform and random. The windows of time travel and retries are 30 seconds.
-Prints JSON lines: the searches before the erasure, and for each place its time and the searches
+Reports the searches before the erasure, and for each place its time and the searches
 meanwhile. Fails if a search does, or finds an erased record.
 """
 
@@ -18,22 +18,25 @@ import time
 from collections.abc import Callable
 from functools import partial
 
-from restore_time import DOCS, PATIENCE_S, THIS, await_graph, call, report, run, server
+import reporting
+from rest import Client
+from restore_time import DOCS, PATIENCE_S, await_graph, report, run, server
+from running import LAUNCHER
 
 ERASED = 100
 WINDOW_S = 30
 BEFORE_S = 10
 
 
-def fill(host: str, work: pathlib.Path, vectors: int, dimension: int) -> None:
+def fill(client: Client, work: pathlib.Path, vectors: int, dimension: int) -> None:
     values = random.Random(1)
     with (work / "docs.fvecs").open("wb") as file:
         for _ in range(vectors):
             file.write(struct.pack("i", dimension))
             file.write(array.array("f", [values.random() - 0.5 for _ in range(dimension)]))
-    call(host, "PUT", DOCS, {"dimension": dimension, "time_travel_window_s": WINDOW_S})
-    run(THIS, "import", work / "docs.fvecs", "--collection=docs", f"--endpoint=http://{host}")
-    await_graph(host, vectors)
+    client.call("PUT", DOCS, {"dimension": dimension, "time_travel_window_s": WINDOW_S})
+    run(LAUNCHER, "import", work / "docs.fvecs", "--collection=docs", f"--endpoint={client.url}")
+    await_graph(client, vectors)
 
 
 def search_until(step: str, search: Callable[[], None], ended: Callable[[], bool]) -> None:
@@ -50,6 +53,7 @@ def search_until(step: str, search: Callable[[], None], ended: Callable[[], bool
             raise TimeoutError(step)
     times.sort()
     report(
+        "steps",
         step=step,
         seconds=round(time.monotonic() - began, 1),
         searches=len(times),
@@ -59,31 +63,31 @@ def search_until(step: str, search: Callable[[], None], ended: Callable[[], bool
     )
 
 
-def measure(host: str, vectors: int) -> None:
+def measure(client: Client, vectors: int) -> None:
     ids = [str(number) for number in random.Random(2).sample(range(vectors), ERASED)]
-    near = call(host, "POST", DOCS + "/vectors/get", {"ids": ids})["vectors"]
+    near = client.call("POST", DOCS + "/vectors/get", {"ids": ids})["vectors"]
     hidden: set[str] = set()
 
     def search() -> None:
         # Close to a record that is erased, and never the same, so that no cache answers.
         vector = [x + random.random() / 1000 for x in random.choice(near)["vector"]]
-        hits = call(host, "POST", DOCS + "/search", {"vector": vector, "k": 10})["results"]
+        hits = client.call("POST", DOCS + "/search", {"vector": vector, "k": 10})["results"]
         assert len({hit["id"] for hit in hits} - hidden) == 10, hits
 
     end = time.monotonic() + BEFORE_S
     search_until("before", search, lambda: time.monotonic() > end)
     began = time.monotonic()
-    erasure = call(host, "POST", "/v1/erasures", {"collection": "docs", "ids": ids})
-    report(step="answer", seconds=round(time.monotonic() - began, 3), records=erasure["records"])
+    erasure = client.call("POST", "/v1/erasures", {"collection": "docs", "ids": ids})
+    report("answer", seconds=round(time.monotonic() - began, 3), records=erasure["records"])
     hidden.update(ids)
     path = "/v1/erasures/" + erasure["id"]
 
     def is_clean(place: int) -> bool:
-        return bool(call(host, "GET", path)["places"][place]["state"] == "clean")
+        return bool(client.call("GET", path)["places"][place]["state"] == "clean")
 
     for number, place in enumerate(erasure["places"]):
         search_until(place["place"], search, partial(is_clean, number))
-    search_until("done", search, lambda: call(host, "GET", path)["state"] == "done")
+    search_until("done", search, lambda: client.call("GET", path)["state"] == "done")
 
 
 def main() -> None:
@@ -91,6 +95,7 @@ def main() -> None:
     parser.add_argument("--vectors", type=int, default=1_000_000)
     parser.add_argument("--dimension", type=int, default=8)
     options = parser.parse_args()
+    reporting.begin(vars(options))
     with tempfile.TemporaryDirectory() as directory:
         work = pathlib.Path(directory)
         # Children of a split would keep their past for ten minutes.
@@ -100,9 +105,10 @@ def main() -> None:
             f"--dedup-window-s={WINDOW_S}",
             "--split-records=0",
         ]
-        with server(THIS, work / "data", *flags) as host:
-            fill(host, work, options.vectors, options.dimension)
-            measure(host, options.vectors)
+        with server(LAUNCHER, work / "data", *flags) as client:
+            fill(client, work, options.vectors, options.dimension)
+            measure(client, options.vectors)
+    reporting.finish()
 
 
 if __name__ == "__main__":

@@ -10,7 +10,6 @@ from __future__ import annotations
 import argparse
 import importlib
 import importlib.metadata
-import json
 import multiprocessing
 import os
 import shutil
@@ -26,6 +25,8 @@ from typing import Any, Protocol
 
 import numpy as np
 from numpy.typing import NDArray
+
+import reporting
 
 Vectors = NDArray[np.float32]
 Figures = dict[str, Any]
@@ -312,10 +313,11 @@ def main() -> None:
     parser.add_argument("--only", nargs="+", choices=DATABASES, default=list(DATABASES))
     parser.add_argument("--work", help="a folder on the disk to measure, with 40 GB free")
     options = parser.parse_args()
+    reporting.begin(vars(options))
     data = Data(options.vectors, options.dimension)
     nearest = data.nearest()
     for name in options.only:
-        figures = {"package": name, "version": importlib.metadata.version(name)}
+        figures: Figures = {"package": name, "version": importlib.metadata.version(name)}
         cap = Cap(options.gib)
         work = Path(tempfile.mkdtemp(dir=options.work))
         try:
@@ -325,7 +327,9 @@ def main() -> None:
         finally:
             cap.remove()
             shutil.rmtree(work)
-        print(json.dumps(figures), flush=True)
+        reporting.add("searches", *({"package": name} | row for row in figures.pop("searches")))
+        reporting.add("packages", figures)
+    reporting.finish()
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 """What boosting 1,000 candidates adds to a search by words, in the server.
 
-An evaluation times the variants in turns, without the result cache. Prints a table.
+An evaluation times the variants in turns, without the result cache.
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ from itertools import product
 from typing import Any
 
 import vecraft
+
+import reporting
 
 #: A record has 60 of them, so each is in about a quarter of the records.
 #: They have no digits, with which each would count as an identifier of three terms.
@@ -42,6 +44,7 @@ def main() -> None:
     parser.add_argument("--records", type=int, default=50_000)
     parser.add_argument("--queries", type=int, default=500, help="timed, after as many to warm up")
     options = parser.parse_args()
+    reporting.begin(vars(options))
     dice = random.Random(1)
     texts = [" ".join(dice.sample(WORDS, 2)) for _ in range(options.queries)]
     queries = [{"text": text, "relevant": [0]} for text in texts]
@@ -61,10 +64,10 @@ def main() -> None:
             parser.error("--records is too low for 1,000 candidates")
         shop.evaluate(queries, variants=variants)
         timed = shop.evaluate(queries, variants=variants).variants
-    print("| boost | median ms | more than none | more than 1,000 candidates |\n|---|---|---|---|")
     for one in timed:
-        added = " | ".join(f"{one.median_ms - base.median_ms:.2f}" for base in timed[:2])
-        print(f"| {one.name} | {one.median_ms:.2f} | {added} |")
+        added = {f"more than {base.name}": one.median_ms - base.median_ms for base in timed[:2]}
+        reporting.add("boosts", {"boost": one.name, "median ms": one.median_ms, **added})
+    reporting.finish()
 
 
 if __name__ == "__main__":

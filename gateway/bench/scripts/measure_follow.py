@@ -1,8 +1,7 @@
 """Measures the follower with default settings: its first copy beside `vecraft import`, its memory,
-and its lag under pgbench. Prints JSON lines, and ends with 1 if a goal is missed."""
+and its lag under pgbench. Ends with 1 if a goal is missed."""
 
 import argparse
-import json
 import re
 import statistics
 import subprocess
@@ -23,9 +22,7 @@ from postgres import Postgres
 from program import LAUNCHER
 from shop import Host, Shop
 
-
-def report(**figures: float) -> None:
-    print(json.dumps({name: round(value, 3) for name, value in figures.items()}), flush=True)
+import reporting
 
 
 def vector(dimension: int) -> str:
@@ -64,7 +61,8 @@ def first_copy(shop: Shop, rows: int, dimension: int) -> tuple[float, float]:
     peak = int(re.findall(r"VmHWM:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) / 1024
     jcmd = Path(subprocess.check_output([LAUNCHER, "java-home"], text=True).strip(), "bin/jcmd")
     live = int(subprocess.check_output([jcmd, str(pid), "GC.class_histogram"]).split()[-1]) / 2**20
-    report(rows=rows, import_s=imported, follow_s=copied, peak_mib=peak, live_heap_mib=live)
+    times = {"rows": rows, "import_s": imported, "follow_s": copied}
+    reporting.add("first_copy", times | {"peak_mib": peak, "live_heap_mib": live})
     return imported / copied, peak
 
 
@@ -97,7 +95,8 @@ def under_load(shop: Shop, seconds: int, *options: object) -> tuple[float, float
             time.sleep(0.02)
     rate = int(re.findall(r"processed: (\d+)", load.result())[0]) / (time.monotonic() - began)
     p99 = statistics.quantiles(lags, n=100)[-1]
-    report(updates_per_s=rate, lag_p50_s=statistics.median(lags), lag_p99_s=p99, samples=len(lags))
+    lag = {"lag_p50_s": statistics.median(lags), "lag_p99_s": p99, "samples": len(lags)}
+    reporting.add("under_load", {"updates_per_s": rate} | lag)
     return rate, p99
 
 
@@ -111,6 +110,7 @@ def main() -> int:
     parser.add_argument("--dimension", type=int, default=64)
     parser.add_argument("--seconds", type=int, default=20, help="of each run of pgbench")
     given = parser.parse_args()
+    reporting.begin(vars(given))
     with (
         tempfile.TemporaryDirectory() as folder,
         closing(Host(Path(folder))) as host,
@@ -128,7 +128,14 @@ def main() -> int:
         drop(shop, shop.name)
         with closing(Shop(postgres, server, host.directory)) as shop:
             share, peak = first_copy(shop, 10 * given.rows, given.dimension)
-    return int(min(small_share, share) < 0.5 or lag >= 1 or peak > 1.1 * small_peak)
+    goals = {
+        "half_the_rate_of_an_import": min(small_share, share) >= 0.5,
+        "lag_under_a_second": lag < 1,
+        "memory_grows_at_most_a_tenth": peak <= 1.1 * small_peak,
+    }
+    reporting.add("goals", *({"name": name, "met": met} for name, met in goals.items()))
+    reporting.finish()
+    return 0 if all(goals.values()) else 1
 
 
 if __name__ == "__main__":

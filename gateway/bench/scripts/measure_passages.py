@@ -1,7 +1,6 @@
 """Measures how writes and searches grow with the passages, and the recall of records.
 
 The growth is measured with the hashing embedding, so that it shows the database and no model.
-Prints tables in Markdown.
 """
 
 from __future__ import annotations
@@ -13,13 +12,15 @@ import re
 import statistics
 import tempfile
 import time
-import urllib.request
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import vecraft
+
+import reporting
+from rest import CLOSE, Client
 
 HASHING = {"provider": "hashing", "passages": True}
 DOCUMENTS = 10
@@ -31,32 +32,24 @@ class Server:
     """The REST API of a folder's server."""
 
     def __init__(self, folder: Path) -> None:
-        self.endpoint = json.loads((folder / "endpoint.json").read_text())["endpoint"]
-        self.headers = {
-            "X-Api-Key": (folder / "admin.key").read_text().strip(),
-            "Content-Type": "application/json",
-            "X-Timeout-Ms": "300000",
-        }
+        endpoint = json.loads((folder / "endpoint.json").read_text())["endpoint"]
+        key = (folder / "admin.key").read_text().strip()
+        headers = CLOSE | {"X-Api-Key": key, "X-Timeout-Ms": "300000"}
+        self.client = Client(endpoint, headers, reuse=False)
 
-    def text(self, path: str, body: Any = None) -> str:
-        data = body and json.dumps(body).encode()
-        request = urllib.request.Request(self.endpoint + path, data, self.headers)
-        with urllib.request.urlopen(request) as answer:
-            return str(answer.read().decode())
-
-    def call(self, path: str, body: Any = None) -> Any:
-        return json.loads(self.text("/v1/collections/" + path, body))
+    def post(self, path: str, body: object) -> Any:
+        return self.client.call("POST", "/v1/collections/" + path, body)
 
     def write(self, name: str, text: str) -> None:
-        self.call(f"{name}/vectors", {"vectors": [{"text": text}], "ack": "applied"})
+        self.post(f"{name}/vectors", {"vectors": [{"text": text}], "ack": "applied"})
 
     def search(self, name: str, text: str, **options: Any) -> Any:
-        return self.call(f"{name}/search", {"text": text, "include": [], **options})
+        return self.post(f"{name}/search", {"text": text, "include": [], **options})
 
     def indexed(self, name: str) -> Any:
         """The totals of the collection's shards, once their graphs have all passages."""
         while True:
-            summaries = json.loads(self.text("/v1/collections?summary=true"))["summaries"]
+            summaries = self.client.call("GET", "/v1/collections?summary=true")["summaries"]
             totals = next(one["shard_totals"] for one in summaries if one["name"] == name)
             if not totals["not_indexed_vectors"]:
                 return totals
@@ -64,7 +57,7 @@ class Server:
 
     def allocated(self) -> float:
         """Bytes of new objects so far; the counter lacks those since the last collection."""
-        metrics = self.text("/metrics")
+        metrics = self.client.text("GET", "/metrics")
         return sum(map(float, ALLOCATED.findall(metrics) + UNCOLLECTED.findall(metrics)))
 
     def cost(self, what: str, call: Callable[[str], Any], texts: list[str]) -> dict[str, float]:
@@ -96,14 +89,14 @@ def figures(server: Server, name: str, texts: list[str], queries: list[str]) -> 
     return {"passages": shard["indexed_vectors"], "MiB stored": shard["used_bytes"] / 2**20} | found
 
 
-def recall(server: Server, name: str, queries: list[str]) -> str:
+def recall(server: Server, name: str, queries: list[str]) -> dict[str, float]:
     shares, walks = [], 0
     for query in queries:
         walked, exact = (server.search(name, query, mode="vector", exact=e) for e in (False, True))
         wanted = {hit["id"] for hit in exact["results"]}
         shares.append(sum(hit["id"] in wanted for hit in walked["results"]) / len(wanted))
         walks += not walked["search_info"]["exact"]
-    return f"{statistics.mean(shares):.4f}; {walks} of {len(queries)} searches used only the graph"
+    return {"recall@10": statistics.mean(shares), "searches": len(queries), "only the graph": walks}
 
 
 def texts_of(file: Path) -> list[str]:
@@ -119,29 +112,31 @@ def main() -> None:
     options.add_argument("--records", type=int, help="for the recall; by default all")
     options.add_argument("--queries", type=int, default=300, help="for the recall")
     given = options.parse_args()
+    reporting.begin(vars(given))
     corpus = texts_of(given.set / "corpus.jsonl")
     queries = sorted(set(texts_of(given.set / "queries.jsonl")))
     queries = random.Random(1).sample(queries, min(len(queries), given.queries))
     sentences = [part[:500] for text in corpus for part in text.split(". ")]
     sizes = {"warm-up": given.bytes // 3, "small": given.bytes // 10, "large": given.bytes}
     with tempfile.TemporaryDirectory() as work, vecraft.connect(Path(work, "data")) as db:
-        server, found = Server(Path(work, "data")), {}
+        server = Server(Path(work, "data"))
+        found: dict[str, dict[str, float]] = {}
         for name, size in sizes.items():
             db.create_collection(name, embedding=HASHING)
             texts = [document(sentences, size, seed) for seed in range(DOCUMENTS)]
-            found[name] = figures(server, name, texts, queries[:20])
-        print(f"| {DOCUMENTS} documents of | {sizes['small']:,} B | {given.bytes:,} B | factor |")
-        print("|---|---:|---:|---:|")
+            found[name] = {"documents": DOCUMENTS, "bytes of each": size}
+            found[name] |= figures(server, name, texts, queries[:20])
         for what, small in found["small"].items():
             large = found["large"][what]
-            factor = f"{large / small:.1f}" if small > 0 else ""
-            print(f"| {what} | {small:,.1f} | {large:,.1f} | {factor} |", flush=True)
+            factor = {"factor": large / small} if small > 0 else {}
+            reporting.add("growth", {"figure": what, "small": small, "large": large, **factor})
 
         db.create_collection("set", embedding=given.model, passages=True)
         for text in corpus[: given.records]:
             server.write("set", text)
         passages = server.indexed("set")["indexed_vectors"]
-        print(f"\nRecall@10 of records in {passages:,} passages: {recall(server, 'set', queries)}")
+        reporting.add("recall", {"passages": passages} | recall(server, "set", queries))
+    reporting.finish()
 
 
 if __name__ == "__main__":

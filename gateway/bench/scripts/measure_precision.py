@@ -18,6 +18,8 @@ from typing import Any
 
 import vecraft
 
+import reporting
+
 THRESHOLDS = (0.2, 0.3, 0.4)
 THRESHOLD_QUESTIONS = 200
 
@@ -59,7 +61,7 @@ def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("sets", type=Path, nargs="+")
     sets = options.parse_args().sets
-    report: dict[str, list[dict[str, Any]]] = {"precision": [], "thresholds": []}
+    reporting.begin({"sets": sets})
     with tempfile.TemporaryDirectory() as work, vecraft.connect(Path(work, "data")) as db:
         for folder, other in zip(sets, [sets[-1], *sets], strict=False):
             row = {"set": folder.name}
@@ -69,10 +71,10 @@ def main() -> None:
                 docs.upload(records)
                 for mode in ("vector", "hybrid"):
                     row[f"{mode}, {precision}"] = ndcg(docs, folder, mode)
-            report["precision"].append(row | {"text": ndcg(docs, folder, "text")})
+            reporting.add("precision", row | {"text": ndcg(docs, folder, "text")})
             for asked in (folder, other):
-                report["thresholds"].append({"documents": folder.name} | answered(docs, asked))
-    print(json.dumps(report, indent=2))
+                reporting.add("thresholds", {"documents": folder.name} | answered(docs, asked))
+    reporting.finish()
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 """Compares Collection.upload() with the command `vecraft import`, on the same vectors and server.
 
-Both are measured until all vectors are in the index, in turns. Prints a JSON line for each round.
+Both are measured until all vectors are in the index, in turns.
 """
 
 from __future__ import annotations
@@ -17,6 +17,8 @@ from pathlib import Path
 import numpy as np
 import vecraft
 from vecraft import _program
+
+import reporting
 
 
 def vectors(rows: int, dimension: int) -> np.ndarray:
@@ -59,6 +61,7 @@ def main() -> None:
     options.add_argument("--dimension", type=int, default=384)
     options.add_argument("--rounds", type=int, default=3)
     given = options.parse_args()
+    reporting.begin(vars(given))
     ratios = []
     with tempfile.TemporaryDirectory() as work:
         file = Path(work, "vectors.npy")
@@ -72,14 +75,10 @@ def main() -> None:
                 returned, uploaded = upload(docs, file)
                 db.drop(docs.name)
                 ratios.append(uploaded / imported)
-                seconds = {"import": imported, "upload": uploaded, "upload returns": returned}
-                print(
-                    json.dumps({name: round(value, 1) for name, value in seconds.items()}),
-                    flush=True,
-                )
-    print(
-        f"upload : import {statistics.median(ratios):.2f} (median), load {os.getloadavg()[0]:.1f}"
-    )
+                seconds = {"import s": imported, "upload s": uploaded, "upload returns s": returned}
+                reporting.add("rounds", seconds)
+    reporting.add("median", {"upload : import": statistics.median(ratios)})
+    reporting.finish()
 
 
 if __name__ == "__main__":

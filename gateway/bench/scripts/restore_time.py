@@ -6,14 +6,12 @@
 Imports uniform random vectors into a single node with default settings. Its archive is restored
 three times: by this build, by the other one, and by this one with all checkpoints damaged or
 deleted. Each is timed until all vectors are in the graph and a search has answered.
-Prints JSON lines, and ends with 1 if a goal is missed.
+Ends with 1 if a goal is missed.
 """
 
 import argparse
 import array
 import contextlib
-import http.client
-import json
 import pathlib
 import random
 import re
@@ -26,7 +24,11 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-THIS = pathlib.Path(__file__).resolve().parents[3] / "vecraft"
+import reporting
+import running
+from rest import Client
+from running import LAUNCHER
+
 DOCS = "/v1/collections/docs"
 PATIENCE_S = 3600
 # A shard at rest is uploaded within two looks of 10 seconds; the rest is for the upload.
@@ -37,28 +39,10 @@ def run(*command: object) -> str:
     return subprocess.check_output(list(map(str, command)), text=True)
 
 
-def call(host: str, method: str, path: str, body: object = None) -> Any:
-    with contextlib.closing(http.client.HTTPConnection(host, timeout=300)) as connection:
-        content = None if body is None else json.dumps(body)
-        connection.request(method, path, content, {"Content-Type": "application/json"})
-        response = connection.getresponse()
-        text = response.read().decode()
-    if response.status >= 300:
-        raise RuntimeError(text)
-    return text if path == "/metrics" else json.loads(text)
-
-
 @contextlib.contextmanager
-def server(launcher: pathlib.Path, data: pathlib.Path, *flags: str) -> Iterator[str]:
-    command = [str(launcher), "standalone", "--port=0", f"--data={data}", *flags]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            assert process.stdout
-            ready = re.compile(r"ready at http://(\S+)")
-            yield next(found[1] for found in map(ready.search, process.stdout) if found)
-        finally:
-            process.terminate()
-            process.communicate()
+def server(launcher: pathlib.Path, data: pathlib.Path, *flags: str) -> Iterator[Client]:
+    with running.server(data, *flags, launcher=launcher, log=None) as (endpoint, _):
+        yield Client(endpoint, reuse=False)
     shutil.rmtree(data)
 
 
@@ -71,21 +55,21 @@ def happens(seconds: float, condition: Callable[[], bool]) -> bool:
     return True
 
 
-def await_graph(host: str, vectors: int) -> None:
+def await_graph(client: Client, vectors: int) -> None:
     def is_complete() -> bool:
-        shard = call(host, "GET", DOCS)["shard_states"][0]
+        shard = client.call("GET", DOCS)["shard_states"][0]
         return bool(shard["records"] == vectors and shard["not_indexed_vectors"] == 0)
 
     if not happens(PATIENCE_S, is_complete):
         raise TimeoutError("the graph is not complete")
 
 
-def checksum(host: str) -> str:
-    return str(call(host, "GET", DOCS + "/checksums")["shards"][0]["replicas"][0]["checksum"])
+def checksum(client: Client) -> str:
+    return str(client.call("GET", DOCS + "/checksums")["shards"][0]["replicas"][0]["checksum"])
 
 
-def report(**figures: Any) -> dict[str, Any]:
-    print(json.dumps(figures), flush=True)
+def report(table: str, **figures: Any) -> dict[str, Any]:
+    reporting.add(table, figures)
     return figures
 
 
@@ -95,21 +79,23 @@ def fill(work: pathlib.Path, vectors: int, dimension: int) -> dict[str, Any]:
         for _ in range(vectors):
             file.write(struct.pack("i", dimension))
             file.write(array.array("f", [values.random() - 0.5 for _ in range(dimension)]))
-    with server(THIS, work / "original", f"--archive={work}/archive") as host:
+    with server(LAUNCHER, work / "original", f"--archive={work}/archive") as client:
 
         def checkpoints() -> Any:
-            return call(host, "GET", "/v1/archive").get("checkpoints", [])
+            return client.call("GET", "/v1/archive").get("checkpoints", [])
 
-        call(host, "PUT", DOCS, {"dimension": dimension})
-        run(THIS, "import", work / "docs.fvecs", "--collection=docs", f"--endpoint=http://{host}")
-        await_graph(host, vectors)
+        client.call("PUT", DOCS, {"dimension": dimension})
+        run(
+            LAUNCHER, "import", work / "docs.fvecs", "--collection=docs", f"--endpoint={client.url}"
+        )
+        await_graph(client, vectors)
         happens(UPLOAD_S, lambda: any(c["indexed_vectors"] == vectors for c in checkpoints()))
         last = checkpoints()[0]
         metric = r"(?m)^vecraft_archive_checkpoint_bytes_total (\S+)"
-        uploaded = float(re.findall(metric, call(host, "GET", "/metrics"))[0])
+        uploaded = float(re.findall(metric, client.text("GET", "/metrics"))[0])
         return report(
-            step="import",
-            checksum=checksum(host),
+            "import",
+            checksum=checksum(client),
             last_checkpoint_bytes=last["bytes"],
             uploaded_ratio=uploaded / last["bytes"],
             left_to_link=vectors - last["indexed_vectors"],
@@ -136,6 +122,7 @@ def main() -> int:
     options = parser.parse_args()
     if options.vectors < 10_000:
         parser.error("a shard with fewer than 10000 vectors gets no archived checkpoint")
+    reporting.begin(vars(options))
     other_build = options.launcher.absolute()
     with tempfile.TemporaryDirectory() as directory:
         work = pathlib.Path(directory)
@@ -144,31 +131,34 @@ def main() -> int:
         def restore(step: str, launcher: pathlib.Path) -> dict[str, Any]:
             began = time.monotonic()
             printed = run(launcher, "snapshot", "restore", source, f"--data={work / step}")
-            with server(launcher, work / step) as host:
-                at_start = call(host, "GET", DOCS)["shard_states"][0]["indexed_vectors"]
-                await_graph(host, options.vectors)
+            with server(launcher, work / step) as client:
+                at_start = client.call("GET", DOCS)["shard_states"][0]["indexed_vectors"]
+                await_graph(client, options.vectors)
                 query = {"vector": [1] * options.dimension, "k": 10, "consistency_level": "strong"}
-                assert len(call(host, "POST", DOCS + "/search", query)["results"]) == 10
+                assert len(client.call("POST", DOCS + "/search", query)["results"]) == 10
                 return report(
+                    "restores",
                     step=step,
                     seconds=round(time.monotonic() - began, 1),
-                    checksum=checksum(host),
+                    checksum=checksum(client),
                     linked_after_start=max(0, options.vectors - at_start),
                     from_checkpoint="Indexes: 1 of 1" in printed,
                 )
 
         original = fill(work, options.vectors, options.dimension)
         run(other_build, "snapshot", "verify", source)
-        this, other = restore("this", THIS), restore("other", other_build)
+        this, other = restore("this", LAUNCHER), restore("other", other_build)
         damage(work / "archive")
-        damaged = restore("damaged", THIS)
+        damaged = restore("damaged", LAUNCHER)
     linked = max(original["left_to_link"], this["linked_after_start"])
-    goals = report(
+    goals = dict(
         quarter_of_the_time=4 * this["seconds"] <= other["seconds"],
         equal_checksums=len({one["checksum"] for one in (original, this, other, damaged)}) == 1,
         quarter_linked=this["from_checkpoint"] and 4 * linked < options.vectors,
         five_times_uploaded=original["uploaded_ratio"] < 5,
     )
+    reporting.add("goals", *({"name": name, "met": met} for name, met in goals.items()))
+    reporting.finish()
     return 0 if all(goals.values()) else 1
 
 

@@ -1,12 +1,16 @@
-"""A cluster on this machine that is measured: its processes, their processor time, and their compilers."""
+"""The servers and clusters that are measured: their processes, processor time and compilers."""
 
+import contextlib
 import json
 import os
 import pathlib
 import subprocess
+import tempfile
 import time
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
 
-HOME = pathlib.Path(__file__).resolve().parents[3]
+LAUNCHER = pathlib.Path(__file__).resolve().parents[3] / "vecraft"
 TICKS = os.sysconf("SC_CLK_TCK")
 
 # The compilers of all processes may take this part of a core when they are at rest.
@@ -14,26 +18,58 @@ COMPILING_MAX = 0.1
 WARM_UP_MAX = 600
 
 
-def vecraft(*arguments):
-    done = subprocess.run([HOME / "vecraft", *arguments], check=True, capture_output=True, text=True)
+def vecraft(*arguments: str) -> str:
+    done = subprocess.run([LAUNCHER, *arguments], check=True, capture_output=True, text=True)
     return done.stdout
 
 
-def processes(directory):
+@contextlib.contextmanager
+def server(
+    data: str | pathlib.Path,
+    *flags: str,
+    launcher: str | pathlib.Path = LAUNCHER,
+    log: int | None = subprocess.DEVNULL,
+) -> Iterator[tuple[str, int]]:
+    """Yields the endpoint and the process id of a single server."""
+    command = [str(launcher), "standalone", "--port=0", f"--data={data}", *flags]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, text=True) as process:
+        try:
+            ready = next((line for line in process.stdout or () if "ready at " in line), None)
+            if not ready:
+                raise subprocess.CalledProcessError(process.wait(), command)
+            yield ready.split()[-1], process.pid
+        finally:
+            process.terminate()
+            process.communicate()
+
+
+@contextlib.contextmanager
+def cluster(*flags: str) -> Iterator[tuple[list[str], pathlib.Path]]:
+    """Yields the endpoints and the directory of a new cluster."""
+    with tempfile.TemporaryDirectory() as work:
+        directory = pathlib.Path(work, "cluster")
+        try:
+            up = vecraft("cluster", "up", f"--directory={directory}", "--port=0", *flags)
+            yield up.split("ready at ")[1].splitlines()[0].split(), directory
+        finally:
+            vecraft("cluster", "down", f"--directory={directory}")
+
+
+def processes(directory: pathlib.Path) -> Any:
     return json.loads((directory / "cluster.json").read_text())["processes"]
 
 
-def seconds(stat):
+def seconds(stat: pathlib.Path) -> float:
     fields = stat.read_text().rsplit(")", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / TICKS
 
 
-def cpu_seconds(pids):
+def cpu_seconds(pids: Sequence[int]) -> float:
     return sum(seconds(pathlib.Path(f"/proc/{pid}/stat")) for pid in pids)
 
 
-def compiler_seconds(pids):
-    total = 0
+def compiler_seconds(pids: Sequence[int]) -> float:
+    total = 0.0
     for pid in pids:
         for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
             try:
@@ -44,8 +80,8 @@ def compiler_seconds(pids):
     return total
 
 
-def warm_up(pids, load):
-    """Lets load run until nothing is compiled any more: that takes the cores that are measured. Says how it ended."""
+def warm_up(pids: Sequence[int], load: Callable[[], object]) -> dict[str, float]:
+    """Lets load run until the compilers rest, because they take the cores that are measured."""
     began = time.monotonic()
     while True:
         compiling, since = compiler_seconds(pids), time.monotonic()
@@ -53,4 +89,8 @@ def warm_up(pids, load):
         now = time.monotonic()
         part = (compiler_seconds(pids) - compiling) / (now - since)
         if part < COMPILING_MAX or now - began > WARM_UP_MAX:
-            return {"warm_up_s": round(now - began), "compiling_cores": round(part, 2), "load_average": os.getloadavg()[0]}
+            return {
+                "warm_up_s": round(now - began),
+                "compiling_cores": round(part, 2),
+                "load_average": os.getloadavg()[0],
+            }
