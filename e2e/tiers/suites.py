@@ -118,7 +118,8 @@ def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
             suite, needs=(*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
         )
     if suite.target == "launcher" and tier is Tier.ALL:
-        return replace(suite, needs=(*suite.needs, Need.MINIO, Need.CURL, Need.TESSERACT))
+        more = (Need.MINIO, Need.CURL, Need.TESSERACT, Need.ETCD, Need.POSTGRES)
+        return replace(suite, needs=(*suite.needs, *more))
     return suite
 
 

@@ -1,0 +1,94 @@
+"""That the scripts in gateway/bench/scripts run and report; not how fast anything is.
+
+These need more than the tier has: compare_models.py (sentence-transformers), measure_readers.py
+(LibreOffice), and larger_than_memory.py and the part `capped` of scaling (root, control groups).
+"""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import numpy as np
+import pytest
+
+from program import HOME, LAUNCHER, Program
+
+BENCH = HOME / "gateway/bench"
+TEXTS = ["Cats sleep all day. They hunt at night", "Interest rates have risen. Loans cost more"]
+
+# Some figures may be 0 or less, so a run names for each table a column that must be positive.
+RUNS = {
+    "archive_cost": ("archive-cost --pairs=1 --writes=100", {"write_cpu_ms": "ratio"}),
+    "builds": ("compare_builds.py {launcher} --turns=1", {"builds": "ratio"}),
+    "wheels": ("compare_wheels.py {venv} {venv} set/vectors.npy --rounds=1", {"wheels": "ratio"}),
+    "erasure": ("erasure_cost.py --vectors=200", {"answer": "records", "steps": "median_ms"}),
+    "boosts": ("measure_boosts.py --records=2500 --queries=2", {"boosts": "median ms"}),
+    "costs": (
+        "measure_costs.py --collections=1 --edits=1 --seconds=6",
+        {"idle": "% of a core", "edits": "resident MB"},
+    ),
+    "follow": (
+        "measure_follow.py --rows=20 --dimension=2 --seconds=2",
+        {"first_copy": "follow_s", "under_load": "updates_per_s"},
+    ),
+    "passages": (
+        "measure_passages.py set --bytes=2000 --model=hashing",
+        {"growth": "large", "recall": "recall@10"},
+    ),
+    "precision": ("measure_precision.py set", {"precision": "hybrid, int8", "thresholds": "0.2"}),
+    "sync": ("measure_sync.py --files=20", {"sync": "seconds"}),
+    "upload": (
+        "measure_upload.py --rows=20 --dimension=4 --rounds=1",
+        {"rounds": "upload s", "median": "upload : import"},
+    ),
+    "restore": (
+        "restore_time.py {launcher} --vectors=10000 --dimension=4",
+        {"import": "last_checkpoint_bytes", "restores": "seconds"},
+    ),
+    "cluster_archive_lag": ("archive-lag --seconds=10", {"lag": "records_per_s"}),
+    "cluster_failover": ("failover --rounds=1", {"kills": "ready_ms"}),
+    "cluster_latency": ("latency --calls=5", {"calls": "p50_ms", "cores": "cores_idle"}),
+    "cluster_scaling": (
+        "scaling --only entries transactions --calls=5",
+        {"entries": "entries", "transactions": "bytes pulled"},
+    ),
+}
+
+
+def write_inputs(folder: Path) -> None:
+    folder.mkdir()
+    rows = "\n".join(json.dumps({"_id": str(i), "text": text}) for i, text in enumerate(TEXTS))
+    (folder / "corpus.jsonl").write_text(rows)
+    (folder / "queries.jsonl").write_text(rows)
+    (folder / "qrels.tsv").write_text("query-id\tcorpus-id\tscore\n0\t0\t1\n1\t1\t1\n")
+    np.save(folder / "vectors.npy", np.random.default_rng(1).random((20, 4)))
+
+
+@pytest.mark.last_tier
+@pytest.mark.parametrize(("command", "positive"), RUNS.values(), ids=list(RUNS))
+def test_a_tiny_run_prints_one_report(
+    program: Program, command: str, positive: dict[str, str]
+) -> None:
+    write_inputs(program.directory / "set")
+    script, *options = (word.format(launcher=LAUNCHER, venv=sys.prefix) for word in command.split())
+    done = subprocess.run(
+        [sys.executable, BENCH / "scripts" / script, *options],
+        cwd=program.directory,
+        env=program.environment(),
+        stdout=subprocess.PIPE,
+    )
+    assert done.stdout, f"{script} ended with {done.returncode} and no report"
+
+    report = json.loads(done.stdout)
+    # A run of this size may miss a goal.
+    assert done.returncode == (0 if all(goal["met"] for goal in report.get("goals", [])) else 1)
+    of_the_bench = json.loads((BENCH / "report/folder.json").read_text())
+    assert report.pop("machine").keys() == of_the_bench["machine"].keys()
+    assert report.pop("plan").keys()
+    assert report.pop("load_average_at_end") >= 0
+    assert report.keys() - {"goals"} == positive.keys()
+    for rows in report.values():
+        assert not any(isinstance(cell, list | dict) for row in rows for cell in row.values())
+    for table, column in positive.items():
+        assert min(row[column] for row in report[table]) > 0, report[table]
