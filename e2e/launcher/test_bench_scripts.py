@@ -25,8 +25,8 @@ RUNS = {
     "erasure": ("erasure_cost.py --vectors=200", {"answer": "records", "steps": "median_ms"}),
     "boosts": ("measure_boosts.py --records=2500 --queries=2", {"boosts": "median ms"}),
     "costs": (
-        "measure_costs.py --collections=1 --edits=1 --seconds=6",
-        {"idle": "% of a core", "edits": "resident MB"},
+        "measure_costs.py --collections=1 --edits=1 --seconds=1",
+        {"idle": "collections", "edits": "resident MB"},
     ),
     "follow": (
         "measure_follow.py --rows=20 --dimension=2 --seconds=2",
