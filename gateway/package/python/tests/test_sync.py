@@ -21,6 +21,7 @@ from reportlab.pdfgen.canvas import Canvas
 from vecraft_client import ConflictError, InvalidArgumentError, VecraftWarning
 
 import vecraft
+from vecraft._sync.file import File
 from vecraft._sync.run import Folder, Run
 
 pytestmark = pytest.mark.filterwarnings("error::vecraft_client.VecraftWarning")
@@ -288,6 +289,19 @@ def test_fields_follow_the_file_and_those_added_by_hand_stay(docs, book):
     docs.sync(book)
     fields = docs.get("book/b.md").metadata
     assert fields["checked"] and "tags" not in fields
+
+
+def test_a_field_that_is_added_while_its_file_is_read_stays(docs, book, monkeypatch):
+    docs.sync(write(book, {"a.md": "Roses"}))
+    read = File.document
+
+    def patched_meanwhile(*arguments):
+        docs.patch("book/a.md", {"checked": True})
+        return read(*arguments)
+
+    monkeypatch.setattr(File, "document", patched_meanwhile)
+    assert docs.sync(write(book, {"a.md": "Tulips"})).changed == ["a.md"]
+    assert docs.get("book/a.md").metadata["checked"] and texts(docs) == {"a.md": "Tulips"}
 
 
 def test_another_folder_of_the_name_is_refused_and_a_moved_one_continues(docs, book, tmp_path):

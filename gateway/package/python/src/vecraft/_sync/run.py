@@ -9,6 +9,7 @@ import hashlib
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing, contextmanager
+from dataclasses import replace
 from pathlib import Path, PurePosixPath
 
 from vecraft_client import ConflictError, NotFoundError, Upsert
@@ -172,7 +173,7 @@ class Run:
     def _records(self, path: str, worker: Worker) -> list[Upsert]:
         former = path if path in self._stored else self._by_digest.get(self.pending[path])
         is_copy = former != path and former in self._files
-        kept = self._source.added_by_hand(former) if former and not is_copy else {}
+        kept, version = self._source.added_by_hand(former) if former and not is_copy else ({}, None)
         with self._reading(path):
             # The file may have changed since it was compared, so its digest is taken again.
             file = File(self._files[path], self._folder.encoding, self._folder.readers)
@@ -180,7 +181,8 @@ class Run:
             for warning in dict.fromkeys(document.warnings):
                 warn(f"{line(path)}: {line(warning)}")
             if document.text.strip():
-                return self._source.records(path, file, document, self._folder.origin, kept)
+                first, *rest = self._source.records(path, file, document, self._folder.origin, kept)
+                return [replace(first, if_version=version if former == path else None), *rest]
             self.result.skipped[path] = "it has no text"
         return []
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import warnings
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -20,6 +20,7 @@ from .readers.document import Document
 
 _NAME_BYTES_MAX = 255
 _PAGE = 256
+_CONFLICTS_MAX = 5
 
 
 @dataclass
@@ -112,12 +113,36 @@ class Source:
             first = page.next_id or ""
         return stored
 
-    def added_by_hand(self, path: str) -> dict[str, Any]:
+    def added_by_hand(self, path: str) -> tuple[dict[str, Any], int | None]:
+        """These fields, and the version of the record that has them."""
         ids = [self._id(path)]
         for old in self._client.get_many(self._collection, ids, consistency_level="strong"):
-            written = {*fields.BASIC, "sync", *_state(old.metadata).get("fields", ())}
-            return {name: value for name, value in old.metadata.items() if name not in written}
-        return {}
+            own = _own(old.metadata)
+            return {
+                name: value for name, value in old.metadata.items() if name not in own
+            }, old.version
+        return {}, None
+
+    def _merged(self, record: Upsert) -> Upsert:
+        """With the fields that were added by hand while its file was read."""
+        kept, version = self.added_by_hand(record.metadata["path"])
+        state = record.metadata["sync"]
+        state = state | {"fields": [name for name in state["fields"] if name not in kept]}
+        return replace(
+            record, metadata=_own(record.metadata) | kept | {"sync": state}, if_version=version
+        )
+
+    def write(self, records: list[Upsert]) -> dict[str, str]:
+        """Writes, and repeats those whose stored record has changed in the meantime."""
+        failed: dict[str, str] = {}
+        for _ in range(_CONFLICTS_MAX):
+            conflicts: set[str] = set()
+            failed |= self._write(records, conflicts)
+            if not (records := [self._merged(one) for one in records if one.id in conflicts]):
+                break
+        return failed | {
+            one.metadata["path"]: "another program keeps changing its record" for one in records
+        }
 
     def records(
         self, path: str, file: File, document: Document, origin: str, kept: dict[str, Any]
@@ -152,8 +177,11 @@ class Source:
                     return replace(record, vector=old.vector, passages=old.passages)
         return record
 
-    def write(self, records: list[Upsert]) -> dict[str, str]:
-        """Returns the paths of those that the server refuses, with the reasons."""
+    def _write(self, records: list[Upsert], conflicts: set[str]) -> dict[str, str]:
+        """Returns the paths of those that the server refuses, with the reasons.
+
+        Adds the ids of those whose version has changed to the conflicts.
+        """
         try:
             result = self._client.upsert(
                 self._collection, [replace(one, embed_later=self._embeds_later) for one in records]
@@ -162,23 +190,23 @@ class Source:
             if self._embeds_later and error.code == "unknown_field":
                 # The server is of an earlier release.
                 self._embeds_later = False
-                return self.write(records)
+                return self._write(records, conflicts)
             if len(records) == 1 and records[0].passages:
                 # Its vectors may exceed a request.
-                return self.write([replace(records[0], vector=None, passages=None)])
+                return self._write([replace(records[0], vector=None, passages=None)], conflicts)
             if len(records) == 1:
                 metadata = dict(records[0].metadata)
                 name = (error.field or "").partition("metadata.")[2].partition(".")[0]
                 if name in metadata and name in metadata["sync"]["fields"]:
                     warn(f"{records[0].id} is stored without its field {name}: {error.message}")
                     del metadata[name]
-                    return self.write([replace(records[0], metadata=metadata)])
+                    return self._write([replace(records[0], metadata=metadata)], conflicts)
                 reason = f"the server refuses it: {error.message}"
                 if error.code == "limit_exceeded":
                     reason += "; split the file, or raise the server's limits of text and metadata"
                 return {records[0].metadata["path"]: reason}
             half = len(records) // 2
-            return self.write(records[:half]) | self.write(records[half:])
+            return self._write(records[:half], conflicts) | self._write(records[half:], conflicts)
         if result.undecided:
             raise OutcomeUnknownError(
                 f"{result.undecided[0].id} may not be written; sync again",
@@ -186,6 +214,7 @@ class Source:
                 code="outcome_unknown",
                 request_id=result.request_id,
             )
+        conflicts.update(one.id for one in result.conflicts)
         return {}
 
     def _without_vectors(self) -> dict[str, Any]:
@@ -210,7 +239,7 @@ class Source:
         for one in self._client.scroll(self._collection, filters=self._without_vectors()):
             if _state(one.metadata) and (text := one.metadata.get("text")):
                 again = Upsert(one.id, text=text, metadata=one.metadata, if_version=one.version)
-                failed |= self.write([again])
+                failed |= self._write([again], set())
         return {path: f"only its words are found, because {why}" for path, why in failed.items()}
 
     def remove(self, ids: list[str]) -> None:
@@ -218,5 +247,11 @@ class Source:
             self._client.delete_many(self._collection, ids=ids)
 
 
-def _state(metadata: dict[str, Any]) -> dict[str, Any]:
+def _own(metadata: Mapping[str, Any]) -> dict[str, Any]:
+    """The fields that a run has written."""
+    written = {*fields.BASIC, "sync", *_state(metadata).get("fields", ())}
+    return {name: value for name, value in metadata.items() if name in written}
+
+
+def _state(metadata: Mapping[str, Any]) -> dict[str, Any]:
     return state if isinstance(state := metadata.get("sync"), dict) else {}
