@@ -2,6 +2,7 @@
 
 import io
 import json
+import struct
 from datetime import date
 from email.message import EmailMessage
 
@@ -11,6 +12,7 @@ import pptx
 import pytest
 from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls
+from openpyxl.chart import BarChart
 from PIL import Image
 from pptx.chart.data import CategoryChartData
 from pptx.enum.chart import XL_CHART_TYPE
@@ -19,7 +21,7 @@ from test_sync import packed, pdf, word
 
 from vecraft._sync.readers import read
 from vecraft._sync.readers.document import Content
-from vecraft._sync.readers.typesetting import typed
+from vecraft._sync.readers.typesetting import BREAK, placed, typed
 
 
 def document(name, content):
@@ -41,7 +43,59 @@ def open_document(body):
     return packed({"content.xml": f"<d>{style}<body>{body}</body></d>"})
 
 
+def compound_file(streams):
+    """The container of Office's older formats, with up to three streams of eight sectors each."""
+
+    def entry(name, kind, sibling, child, start, size):
+        fields = (2 * len(name) + 2, kind, 1, -1, sibling, child, start, size)
+        return struct.pack("<64sHBB3i36xiQ", name.encode("utf-16-le"), *fields)
+
+    chains, entries = [-3, -2], entry("Root Entry", 5, -1, 1, -2, 0)
+    for number, name in enumerate(streams, 1):
+        entries += entry(
+            name, 2, number + 1 if number < len(streams) else -1, -1, len(chains), 4096
+        )
+        chains += [*range(len(chains) + 1, len(chains) + 8), -2]
+    head = struct.pack(
+        "<8s16x5H10x9i",
+        bytes.fromhex("d0cf11e0a1b11ae1"),
+        62,
+        3,
+        0xFFFE,
+        9,
+        6,
+        *(1, 1, 0, 4096, -2, 0, -2, 0, 0),
+    )
+    tables = (part.ljust(512, b"\xff") for part in (head, struct.pack(f"<{len(chains)}i", *chains)))
+    return b"".join(
+        [
+            *tables,
+            entries.ljust(512, b"\0"),
+            *(data.ljust(4096, b"\0") for data in streams.values()),
+        ]
+    )
+
+
+def old_workbook(number):
+    """The records of a book with the sheet S at byte 37, and those of its one cell."""
+    book = struct.pack("<4H12x2HIH2Bc2H", 0x809, 16, 0x600, 5, 0x85, 9, 37, 0, 1, 0, b"S", 10, 0)
+    sheet = struct.pack("<4H12x2H6xd2H", 0x809, 16, 0x600, 16, 0x203, 14, number, 10, 0)
+    return compound_file({"Workbook": book + sheet})
+
+
+def outlook_message(subject, body):
+    texts = {0x0037001F: subject, 0x1000001F: body}
+    listed = b"".join(struct.pack("<4I", tag, 6, 4098, 0) for tag in texts)
+    streams = {
+        f"__substg1.0_{tag:08X}": text.ljust(2048).encode("utf-16-le")
+        for tag, text in texts.items()
+    }
+    return compound_file(streams | {"__properties_version1.0": bytes(32) + listed})
+
+
 CASES = {
+    "old.xls": (old_workbook(89.0), "## S | 89 |"),
+    "outlook.msg": (outlook_message("Café", "The plumber\r\ncomes"), "# Café The plumber comes"),
     "base64.eml": (
         "Subject: =?utf-8?q?Caf=C3=A9?=\nContent-Transfer-Encoding: base64\n\ncGx1bWJlcg==\n",
         "# Café plumber",
@@ -193,3 +247,52 @@ def test_a_chart_has_its_numbers_as_they_were_typed():
     shapes = deck.slides.add_slide(deck.slide_layouts[6]).shapes
     shapes.add_chart(XL_CHART_TYPE.PIE, 0, 0, 99, 99, data)
     assert "Sales | North | 0.3\n" in document("a.pptx", deck).text
+
+
+def test_the_titles_of_charts_in_a_workbook_are_read():
+    book = openpyxl.Workbook()
+    for sheet, title in ((book.active, "Ducks"), (book.create_chartsheet("Plot"), "Geese")):
+        sheet.add_chart(chart := BarChart())
+        chart.title = title
+    assert document("a.xlsx", book).text == "## Sheet\n\nDucks\n\n## Plot\n\nGeese"
+
+
+def test_an_equation_keeps_its_brackets_and_fractions():
+    equation = (
+        "<m><oMath><f><num><t>1</t><t>2</t></num><den><t>3</t></den></f>"
+        "<d><e><t>a+b</t></e></d></oMath></m>"
+    )
+    file, deck = docx.Document(), pptx.Presentation()
+    title = deck.slides.add_slide(deck.slide_layouts[0]).shapes.title.text_frame.paragraphs[0]
+    for name, whole, paragraph in (("a.docx", file, file.add_paragraph()), ("a.pptx", deck, title)):
+        paragraph._p.append(parse_xml(equation))
+        assert "(12)/(3) (a+b)" in document(name, whole).text
+
+
+def test_signs_are_read_and_pasted_metafiles_are_reported():
+    file = packed(
+        {
+            "_rels/.rels": '<r><r Id="1" Type="/officeDocument" Target="d.xml"/></r>',
+            "d.xml": '<p><r><sym font="Symbol" char="F0B1"/><t>5</t></r></p>',
+            "media/a.emf": "",
+        }
+    )
+    found = document("a.docx", file)
+    assert found.text == "±5" and "EMF" in found.warnings[0]
+
+
+def test_formulas_of_a_pdf_are_reported():
+    assert "formulas" in drawn(lambda page: page.drawString(9, 9, "x ∈ A")).warnings[0]
+
+
+def test_an_accent_far_behind_its_letter_neither_stays_nor_splits_a_word():
+    start = "fur jede auch nur denkbare Ent"
+    for rest, expected in ((" \xa8 scheidung", "scheidung"), ("- \xa8\r\nwurf", BREAK + "wurf")):
+        text = start + rest
+
+        def box(at, text=text):
+            stray = text.index("\xa8")
+            column = 1 if at == stray else at - 3 * (at > stray)
+            return column, 0, column + 1, 1
+
+        assert typed(placed(text, box)) == start.replace("fur", "für") + expected

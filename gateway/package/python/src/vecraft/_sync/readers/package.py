@@ -61,7 +61,7 @@ class Package:
     def main(self) -> str:
         return next(iter(self.links("", "officeDocument").values()))
 
-    def figures(self, name: str) -> str:
+    def figures(self, name: str, *, with_series: bool = True) -> str:
         """The words of a part's diagrams and charts."""
         if self.links(name, "oleObject", "package"):
             self.warnings.append("its embedded objects are not read")
@@ -69,15 +69,16 @@ class Package:
         for part in self.links(name, "diagramData", "chart").values():
             figure = self.optional(part)
             texts += ["".join(t.text or "" for t in p.iter("t")) for p in figure.iter("p")]
-            texts += [
-                " | ".join(_as_typed(v.text or "") for v in row.iter("v"))
-                for row in figure.iter("ser")
-            ]
+            rows = [*figure.iter("title"), *(figure.iter("ser") if with_series else ())]
+            texts += [" | ".join(_as_typed(v.text or "") for v in row.iter("v")) for row in rows]
         return blocks(texts)
 
     def document(self, text: str) -> Document:
         if not text.strip() and any("media/" in name or "Pictures/" in name for name in self.names):
             raise ValueError("it has no text; pictures are not read")
+        if any("media/" in name and name.endswith((".emf", ".wmf")) for name in self.names):
+            # Office pastes tables and diagrams in these formats, where they still look like text.
+            self.warnings.append("any words in its EMF and WMF pictures are not read")
         about = self.optional("meta.xml" if "meta.xml" in self.names else "docProps/core.xml")
         return Document(text, about.findtext(".//title"), self.warnings)
 

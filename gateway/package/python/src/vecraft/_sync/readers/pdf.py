@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import re
 from collections.abc import Callable, Iterator
 from contextlib import closing
 
@@ -15,6 +16,8 @@ from .typesetting import BREAK, UNMAPPED, placed, typed, unbroken
 PAGES_MAX = 5_000
 #: With fewer characters than these, the text on a large picture is a stamp.
 _STAMP_CHARS = 200
+#: A PDF has no structure for the indexes, limits and fractions that go with these signs.
+_FORMULA = re.compile("[∑∏∫∂∈∀∃]")
 
 
 def read(content: Content) -> Document:
@@ -40,6 +43,9 @@ def read(content: Content) -> Document:
         problems = {
             "only pictures, which are not read": scanned,
             "glyphs whose letters are unknown": unmapped,
+            "formulas, whose parts may be joined or out of order": [
+                n for n, text in enumerate(pages, 1) if _FORMULA.search(text)
+            ],
         }
         warnings = [
             f"{len(found):,} of {len(pages):,} pages have {what}; the first is page {found[0]}"

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
 from .document import Content, Document, blocks, heading, numeral, raised, table
+from .equation import linear
 from .package import Package, value
 
 _KINDS = {"alphaLc": "a", "alphaUc": "A", "romanLc": "i", "romanUc": "I"}
@@ -59,5 +60,7 @@ def _paragraphs(body: Element) -> Iterator[str]:
 
 
 def _run(run: Element) -> str:
+    if run.find(".//oMath") is not None:
+        return linear(run)
     text = "\n" if run.tag == "br" else " ".join(one.text or "" for one in run.iter("t"))
     return raised(text) if float((value(run, "rPr", "baseline") or "0").rstrip("%")) > 0 else text

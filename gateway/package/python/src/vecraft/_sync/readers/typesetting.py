@@ -24,6 +24,7 @@ _ACCENTS = dict(
 _LIGATURES = {"\x0b": "ff", "\x0c": "fi", "\x0e": "ffi", "\x0f": "ffl"}
 _LIGATURES |= dict(zip("\x1b\x1c\x1d\x1e\x1f", ("ff", "fi", "fl", "ffi", "ffl"), strict=True))
 _WITHOUT_SPACES = "[\u0e00-\u0e7f\u3001-\u30ff\u3400-\u9fff]"
+_LINE_CHARS = 200
 
 #: The left, bottom, right and top of the character at an index.
 Boxes = Callable[[int], tuple[float, float, float, float]]
@@ -35,8 +36,8 @@ def placed(text: str, box: Boxes) -> str:
     for accent in re.finditer(f"[{''.join(_ACCENTS)}]", text):
         at = accent.start()
         middle = (box(at)[0] + box(at)[2]) / 2
-        # PDFium may put an accent after its whole word.
-        for base in (at + 1, *range(at - 1, at - 25, -1)):
+        # PDFium may put an accent anywhere in the rest of its line.
+        for base in (at + 1, *range(at - 1, at - _LINE_CHARS, -1)):
             if (
                 0 <= base < len(text)
                 and text[base].isalpha()
@@ -45,6 +46,8 @@ def placed(text: str, box: Boxes) -> str:
             ):
                 letters[base] = letters[base].replace("\u0131", "i") + _ACCENTS[accent[0]]
                 letters[at] = ""
+                if base < at - 1:
+                    _close_gap(letters, text, at, box)
                 break
     # Lam and alef are one glyph, whose two letters are reversed with their line.
     for pair in re.finditer("[\u0622\u0623\u0625\u0627]\u0644", text):
@@ -62,6 +65,19 @@ def placed(text: str, box: Boxes) -> str:
         own, after = box(mark.start()), box(mark.end())
         letters[mark.start()] += " " * (own[1] > after[1] + (after[3] - after[1]) / 3)
     return "".join(letters)
+
+
+def _close_gap(letters: list[str], text: str, at: int, box: Boxes) -> None:
+    """PDFium puts spaces around a stray accent, even within a word."""
+    left, right = at - 1 - (text[at - 1] == " "), at + 1 + text.startswith(" ", at + 1)
+    if text[left] == "-" and text.startswith("\r\n", right):
+        letters[left : right + 2] = [BREAK] + [""] * (right + 1 - left)
+    elif right < len(text) and not text[right].isspace():
+        # An accent is narrower than the letter below it.
+        first = right + (text[right] in _ACCENTS and right + 1 < len(text))
+        before, after = box(left), box(first)
+        is_apart = after[0] - before[2] > max(before[3] - before[1], after[3] - after[1]) * 0.3
+        letters[left + 1 : right] = [" " * is_apart] + [""] * (right - left - 2)
 
 
 def typed(page: str) -> str:

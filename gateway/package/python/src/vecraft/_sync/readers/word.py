@@ -8,15 +8,17 @@ from xml.etree.ElementTree import Element
 
 from . import read as read_any
 from .document import Content, Document, blocks, heading, raised, table
+from .equation import linear
 from .package import Package, value
 from .word_numbering import Numbering
 
 _CHARACTERS = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
 _UNSEEN = {"del", "moveFrom", "pPr", "rPr", "sdtPr", "rt"}
-#: Parts of equations, whose numbers must stay apart.
-_MATH = {"sup": "^{} ", "sub": "_{} ", "num": " ({})", "den": "/({}) ", "deg": " {} ", "e": " {}"}
 #: The boxes of the font Wingdings.
-_SYMBOLS = {"F0FE": "☒", "F0FD": "☒", "F078": "☒", "F0A8": "☐", "F06F": "☐", "F0FC": "✓"}
+_BOXES = {"F0FE": "☒", "F0FD": "☒", "F078": "☒", "F0A8": "☐", "F06F": "☐", "F0FC": "✓"}
+#: The signs of the font Symbol that are usual beside numbers and names.
+_SIGNS = {"F02D": "-", "F06D": "μ", "F0A3": "≤", "F0B0": "°", "F0B1": "±", "F0B3": "≥"}
+_SIGNS |= {"F044": "Δ", "F057": "Ω", "F0AE": "→", "F0D2": "®", "F0D3": "©", "F0D4": "™"}
 _FURTHER = {
     "Notes": ("footnotes", "endnotes"),
     "Comments": ("comments",),
@@ -92,6 +94,8 @@ class _Word:
         tag = element.tag
         if tag == "t" or tag in _CHARACTERS:
             return _CHARACTERS.get(tag, element.text or "")
+        if tag == "oMath":
+            return linear(element)
         if tag == "txbxContent":
             return f"\n{self._blocks(element)}\n"
         if tag == "checkBox":
@@ -103,9 +107,10 @@ class _Word:
             entries = [entry.get("val", "") for entry in element.iter("listEntry")]
             return "".join(entries[int(value(element, "result") or 0) :][:1])
         if tag == "sym":
-            if (code := element.get("char", "").upper()) not in _SYMBOLS:
+            known = _SIGNS if element.get("font") == "Symbol" else _BOXES
+            if (code := element.get("char", "").upper()) not in known:
                 self._package.warnings.append("some characters of symbol fonts are not read")
-            return _SYMBOLS.get(code, "\ufffd")
+            return known.get(code, "\ufffd")
         if tag == "r" and self._setting(element, "rPr/vanish") not in _OFF:
             return ""
         text = "".join([self._inline(child) for child in element if child.tag not in _UNSEEN])
@@ -113,7 +118,7 @@ class _Word:
             continues = self._is_raised
             self._is_raised = self._setting(element, "rPr/vertAlign") == "superscript"
             return raised(text) if self._is_raised and not continues else text
-        return _MATH[tag].format(text) if tag in _MATH else text
+        return text
 
     def _rows(self, element: Element) -> Iterator[list[str]]:
         above: list[str] = []

@@ -21,7 +21,8 @@ def read(content: Content) -> Document:
     package = Package(content)
     parts = package.links(package.main(), "worksheet")
     names = {
-        one.get("name"): one.get("r:id", "") for one in package.xml(package.main()).iter("sheet")
+        one.get("name", ""): one.get("r:id", "")
+        for one in package.xml(package.main()).iter("sheet")
     }
     texts = []
     with warnings.catch_warnings():
@@ -36,11 +37,15 @@ def read(content: Content) -> Document:
             texts.append(
                 _sheet(sheet.title, table(rows), _beside(package, parts[names[sheet.title]]))
             )
+    charts = package.links(package.main(), "chartsheet")
+    texts += [
+        _sheet(name, _beside(package, charts[id])) for name, id in names.items() if id in charts
+    ]
     return package.document(blocks(texts))
 
 
 def _beside(package: Package, part: str) -> str:
-    """Comments and text boxes."""
+    """Comments, text boxes and charts, whose series are already in the cells."""
     if _UNCALCULATED.search(package.data(part)):
         package.warnings.append("some formulas have no stored result; open and save it")
     texts = (
@@ -50,7 +55,9 @@ def _beside(package: Package, part: str) -> str:
         if one.tag in ("comment", "threadedComment", "p")
     )
     # Excel adds a copy of each thread, with a long notice for its older versions.
-    return blocks(text for text in texts if not text.startswith("[Threaded comment]"))
+    notes = [text for text in texts if not text.startswith("[Threaded comment]")]
+    drawn = [part, *package.links(part, "drawing").values()]
+    return blocks([*notes, *(package.figures(name, with_series=False) for name in drawn)])
 
 
 def binary(content: Content) -> Document:
