@@ -272,6 +272,7 @@ FIGURES: dict[str, Callable[[], str]] = {
     "models": lambda: whole("models", "cosines", "reranker"),
     "precision": lambda: whole("precision", "precision"),
     "thresholds": lambda: whole("precision", "thresholds"),
+    "readers": lambda: whole("readers", "readers"),
     "costs": lambda: whole("costs", "idle", "edits"),
     "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
     "journal": journal,
