@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from program import LAUNCHER
+from program import HOME, LAUNCHER
 
 PEERS = ["lancedb", "zvec", "qdrant-edge-py", "qdrant-edge-py:sparse"]
 
@@ -31,6 +31,19 @@ def test_every_database_answers_and_the_fastest_peer_is_compared(tmp_path: Path)
         fastest = min(rows[peer][figure] for peer in PEERS)
         assert rows[ratio["fastest peer"]][figure] == fastest
         assert ratio["vecraft : peer"] == pytest.approx(rows["vecraft"][figure] / fastest, rel=0.01)
+
+
+@pytest.mark.last_tier
+def test_real_sentences_replace_the_generated_ones(tmp_path: Path) -> None:
+    pages = (json.dumps({"text": page.read_text()}) for page in sorted(HOME.glob("docs/*/*.md")))
+    (tmp_path / "corpus.jsonl").write_text("\n".join(pages))
+    size = ["--documents=500", "--dimension=16", "--queries=10", "--peers=qdrant-edge-py"]
+    files = ["--texts=corpus.jsonl", f"--work={tmp_path}/work", "--json=report.json"]
+    subprocess.run([LAUNCHER, "bench", "hybrid", *size, *files], check=True, cwd=tmp_path)
+
+    report = json.loads((tmp_path / "report.json").read_text())
+    assert report["not_compared"] == [] and report["texts"]["words"] > 500
+    assert [row["text hits"] > 1 for row in report["hybrid"]] == [True, True]
 
 
 @pytest.mark.last_tier

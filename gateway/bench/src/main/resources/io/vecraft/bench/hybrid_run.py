@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import itertools
+import json
+import random
+import re
 from pathlib import Path
 
 import numpy as np
@@ -12,6 +15,31 @@ from harness import Figures, K, main, progress, timed, unit
 
 # So many answers are compared with a scan of all documents.
 SCANNED = 100
+# Engines stem real words in different ways, but keep so many of their first letters.
+STEM = 3
+REAL = "real"
+
+
+def use_sentences(directory: str, corpus: str, seed: str) -> Figures:
+    """Replaces the generated texts. A query has three of the longer words of one sentence."""
+    documents, queries = (Path(directory, f"{name}.txt") for name in ("documents", "queries"))
+    count, asked = (len(file.read_text().splitlines()) for file in (documents, queries))
+    with open(corpus, encoding="utf-8-sig") as lines:
+        texts = (json.loads(line)["text"].lower() for line in lines if line.strip())
+        split = (re.findall(r"[^\W_]+", one) for text in texts for one in text.split(". "))
+        sentences = list(itertools.islice(filter(None, split), count))
+    choice = random.Random(seed)
+    longer = ([word for word in one if re.fullmatch("[a-z]{6,}", word)] for one in sentences)
+    chosen = sorted({" ".join(choice.sample(one, 3)) for one in longer if len(one) >= 3})
+    if len(sentences) < count or len(chosen) < asked:
+        raise ValueError(
+            f"{corpus} gives only {len(sentences):,} documents"
+            f" and {len(chosen):,} of the {asked:,} queries"
+        )
+    documents.write_text("\n".join(map(" ".join, sentences)))
+    queries.write_text("\n".join(choice.sample(chosen, asked)))
+    Path(directory, REAL).touch()
+    return {"words": sum(map(len, sentences))}
 
 
 def load(directory: Path, name: str) -> tuple[list[str], Vectors]:
@@ -31,6 +59,7 @@ class Searches:
         self.texts, self.base = load(directory, "documents")
         self.words, self.vectors = load(directory, "queries")
         self.counted = counted
+        self.is_real = (directory / REAL).exists()
 
     def measure(self, database: Database, kind: str) -> Figures:
         hybrid = kind == "hybrid"
@@ -46,7 +75,8 @@ class Searches:
         last = answers[-self.counted :]
         if not hybrid:
             last = [(q, database.without_corrections(self.words[q], rows)) for q, rows in last]
-        check = self.check_hybrid if hybrid else self.check_text
+        by_words = self.check_sentences if self.is_real else self.check_text
+        check = self.check_hybrid if hybrid else by_words
         return {f"{kind} P50 ms": p50, f"{kind} P99 ms": p99} | check(last)
 
     def check_text(self, answers: list[tuple[int, list[int]]]) -> Figures:
@@ -58,6 +88,13 @@ class Searches:
                 matching = (text for text in self.texts if matches(words, text))
                 if len(set(rows)) != (expected := len(list(itertools.islice(matching, K)))):
                     raise ValueError(f"'{words}' has {len(set(rows))} hits, not {expected}")
+        return {"text hits": np.mean([len(rows) for _, rows in answers])}
+
+    def check_sentences(self, answers: list[tuple[int, list[int]]]) -> Figures:
+        for query, rows in answers:
+            stems = [word[:STEM] for word in self.words[query].split()]
+            if not rows or not any(stem in self.texts[rows[0]] for stem in stems):
+                raise ValueError(f"'{self.words[query]}' has no first hit with one of these words")
         return {"text hits": np.mean([len(rows) for _, rows in answers])}
 
     def check_hybrid(self, answers: list[tuple[int, list[int]]]) -> Figures:
@@ -96,4 +133,4 @@ def run(directory: str, counted: str, name: str, folder: str) -> Figures:
 
 
 if __name__ == "__main__":
-    main(run)
+    main(use_sentences, run)

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Text and hybrid queries from Python, compared with other embedded databases, on generated
- * documents and vectors. The components are the plan in the report.
+ * vectors, and on generated documents or real sentences. The components are the plan in the report.
  *
  * @param queries that are timed, of each kind
  */
@@ -34,11 +34,17 @@ public record HybridBench(
   private static final List<String> COMPARED =
       List.of("searchable s", "text P50 ms", "text P99 ms", "hybrid P50 ms", "hybrid P99 ms");
 
-  public void run(Harness harness, Lineup lineup) throws IOException {
+  public void run(Harness harness, Lineup lineup, Optional<Path> corpus) throws IOException {
     harness.put("plan", this).put("not_compared", List.of());
     var databases = new Databases(harness, "bench hybrid", peers, lineup);
     generate(harness);
     Path set = harness.scratch("");
+    if (corpus.isPresent()) {
+      harness.put(
+          "texts",
+          databases.python.script(
+              "hybrid_run.py", "use_sentences", set, corpus.get().toAbsolutePath(), seed));
+    }
     Databases.Turn turn =
         (name, folder) -> {
           JsonNode all =
@@ -49,11 +55,19 @@ public record HybridBench(
         };
     Databases.Results results = databases.compare("Hybrid", turn);
     String title =
-        "From Python with default settings: %,d generated documents, generated vectors of %,d"
+        "From Python with default settings: %,d %s, generated vectors of %,d"
             + " dimensions; %,d queries of %d words after %,d others; 10 hits with their text";
     int warmUps = WARM_UP * queries;
     results.show(
-        harness.table("hybrid", title, documents, dimension, queries, QUERY_WORDS, warmUps));
+        harness.table(
+            "hybrid",
+            title,
+            documents,
+            corpus.isPresent() ? "real sentences" : "generated documents",
+            dimension,
+            queries,
+            QUERY_WORDS,
+            warmUps));
     Table ratios = harness.table("hybrid_ratios", "Vecraft beside the fastest peer of each");
     for (String column : COMPARED) {
       Optional<String> fastest = results.bestPeer(column, false);

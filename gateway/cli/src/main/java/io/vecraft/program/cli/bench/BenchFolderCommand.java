@@ -60,19 +60,7 @@ final class BenchFolderCommand implements Callable<Integer> {
               + " lancedb and chromadb, separated by commas; all by default.")
   List<String> peers = List.of();
 
-  @Option(
-      names = "--rounds",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = "The figures are their medians. Default: ${DEFAULT-VALUE}.")
-  int rounds = 1;
-
-  @Option(
-      names = "--once",
-      split = ",",
-      paramLabel = "NAME",
-      description = "Peers that take part in the first round only, separated by commas.")
-  List<String> once = List.of();
+  @Mixin LineupOptions turns = new LineupOptions();
 
   @Mixin ReportOptions report = new ReportOptions();
 
@@ -86,7 +74,7 @@ final class BenchFolderCommand implements Callable<Integer> {
         throw new UsageException(set + " has no " + file);
       }
     }
-    Lineup lineup = Harnesses.lineup(rounds, peers, once, FolderBench.PEERS);
+    Lineup lineup = Harnesses.lineup(turns.rounds, peers, turns.once, FolderBench.PEERS);
     try (Harness harness = Harnesses.open(report)) {
       new FolderBench(documents, questions, pause, lineup.among(FolderBench.PEERS))
           .run(harness, lineup, set);

@@ -3,8 +3,12 @@ package io.vecraft.program.cli.bench;
 import io.vecraft.bench.Harness;
 import io.vecraft.bench.Lineup;
 import io.vecraft.bench.python.HybridBench;
+import io.vecraft.program.failure.UsageException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +29,13 @@ final class BenchHybridCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Of 80 words on average, 500 to 10,000,000. Default: ${DEFAULT-VALUE}.")
   int documents = 100_000;
+
+  @Option(
+      names = "--texts",
+      paramLabel = "FILE",
+      description =
+          "A corpus.jsonl as in BEIR, whose first sentences replace the generated documents.")
+  Optional<Path> texts = Optional.empty();
 
   @Option(
       names = "--dimension",
@@ -51,19 +62,7 @@ final class BenchHybridCommand implements Callable<Integer> {
               + " as sparse vectors), separated by commas; all by default.")
   List<String> peers = List.of();
 
-  @Option(
-      names = "--rounds",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = "The figures are their medians. Default: ${DEFAULT-VALUE}.")
-  int rounds = 1;
-
-  @Option(
-      names = "--once",
-      split = ",",
-      paramLabel = "NAME",
-      description = "Peers that take part in the first round only, separated by commas.")
-  List<String> once = List.of();
+  @Mixin LineupOptions turns = new LineupOptions();
 
   @Option(
       names = "--seed",
@@ -79,10 +78,13 @@ final class BenchHybridCommand implements Callable<Integer> {
     ReportOptions.requireWithin("--documents", documents, 500, 10_000_000);
     ReportOptions.requireWithin("--dimension", dimension, 8, 4_096);
     ReportOptions.requireWithin("--queries", queries, 10, 100_000);
-    Lineup lineup = Harnesses.lineup(rounds, peers, once, HybridBench.PEERS);
+    if (texts.isPresent() && !Files.isRegularFile(texts.get())) {
+      throw new UsageException("--texts: " + texts.get() + " is not a file");
+    }
+    Lineup lineup = Harnesses.lineup(turns.rounds, peers, turns.once, HybridBench.PEERS);
     try (Harness harness = Harnesses.open(report)) {
       List<String> chosen = lineup.among(HybridBench.PEERS);
-      new HybridBench(documents, dimension, queries, chosen, seed).run(harness, lineup);
+      new HybridBench(documents, dimension, queries, chosen, seed).run(harness, lineup, texts);
       return report.save(harness.finish());
     }
   }
