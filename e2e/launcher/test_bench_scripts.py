@@ -46,13 +46,6 @@ RUNS = {
         "restore_time.py {launcher} --vectors=10000 --dimension=4",
         {"import": "last_checkpoint_bytes", "restores": "seconds"},
     ),
-    "cluster_archive_lag": ("archive-lag --seconds=10", {"lag": "records_per_s"}),
-    "cluster_failover": ("failover --rounds=1", {"kills": "ready_ms"}),
-    "cluster_latency": ("latency --calls=5", {"calls": "p50_ms", "cores": "cores_idle"}),
-    "cluster_scaling": (
-        "scaling --only entries transactions --calls=5",
-        {"entries": "entries", "transactions": "bytes pulled"},
-    ),
 }
 
 
@@ -70,6 +63,10 @@ def write_inputs(folder: Path) -> None:
 def test_a_tiny_run_prints_one_report(
     program: Program, command: str, positive: dict[str, str]
 ) -> None:
+    check_run(program, command, positive)
+
+
+def check_run(program: Program, command: str, positive: dict[str, str]) -> None:
     write_inputs(program.directory / "set")
     script, *options = (word.format(launcher=LAUNCHER, venv=sys.prefix) for word in command.split())
     done = subprocess.run(

@@ -94,6 +94,7 @@ FROM_OUTSIDE = (
     Suite("integrations", Tier.ALL, (Need.NPM,), in_memory=True),
     Suite("package", Tier.ALL),
     Suite("cluster", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
+    Suite("cluster-scripts", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
     Suite("volumes", Tier.ALL, (Need.ENGINE,), Lane.ALONE),
 )
 
@@ -118,7 +119,7 @@ def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
             suite, needs=(*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
         )
     if suite.target == "launcher" and tier is Tier.ALL:
-        more = (Need.MINIO, Need.CURL, Need.TESSERACT, Need.ETCD, Need.POSTGRES)
+        more = (Need.MINIO, Need.CURL, Need.TESSERACT, Need.POSTGRES)
         return replace(suite, needs=(*suite.needs, *more))
     return suite
 
