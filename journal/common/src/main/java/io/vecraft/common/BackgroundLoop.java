@@ -24,7 +24,7 @@ public final class BackgroundLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundLoop.class);
 
   private final String name;
-  private final Supplier<Duration> pause;
+  private volatile Supplier<Duration> pause;
   private final Task task;
 
   private final Semaphore wakeups = new Semaphore(0);
@@ -54,6 +54,16 @@ public final class BackgroundLoop implements AutoCloseable {
     this.name = name;
     this.pause = pause;
     this.task = task;
+  }
+
+  /**
+   * Has it run rarely while the process is {@linkplain Idleness idle}. Call it before the start.
+   */
+  public BackgroundLoop restingWhenIdle() {
+    Supplier<Duration> usual = pause;
+    Runnable wake = this::wake;
+    pause = () -> Idleness.PROCESS.pause(usual.get(), wake);
+    return this;
   }
 
   /** Starts a virtual thread; the first run comes after a pause, or at once after {@link #wake}. */

@@ -47,6 +47,7 @@ public final class LocalSplits {
                 catalogs.refresh();
               }
             })
+        .restingWhenIdle()
         .start();
   }
 

@@ -90,7 +90,8 @@ final class ErasureLoop implements AutoCloseable {
     this.sweeper = sweeper;
     this.places = places;
     this.interval = interval;
-    this.loop = new BackgroundLoop("erasure", Duration.ofMillis(PAUSE_MS_MIN), this::run);
+    this.loop =
+        new BackgroundLoop("erasure", Duration.ofMillis(PAUSE_MS_MIN), this::run).restingWhenIdle();
   }
 
   ErasureLoop start() {

@@ -1,5 +1,6 @@
 package io.vecraft.storage.replay;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.GetOffsetResponse;
@@ -183,6 +184,10 @@ public final class PartitionProgress implements AutoCloseable {
      */
     private void moved(int partition, boolean records) {
       if (dozes && !(records && partition == Partitions.SYSTEM)) {
+        return;
+      }
+      if (!records && Idleness.PROCESS.isIdle()) {
+        // Each turn closes the partitions again, so the replays would keep each other awake.
         return;
       }
       long common =

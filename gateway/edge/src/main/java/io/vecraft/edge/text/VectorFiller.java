@@ -2,6 +2,7 @@ package io.vecraft.edge.text;
 
 import com.google.common.collect.Sets;
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Idleness;
 import io.vecraft.coordinator.admin.FillTarget;
 import io.vecraft.coordinator.admin.FillWriter;
 import io.vecraft.edge.limits.Limits;
@@ -33,7 +34,8 @@ public final class VectorFiller implements AutoCloseable {
   private final BooleanSupplier pace;
   private final FillProgresses progresses;
   private final EmbeddingProviders providers;
-  private final BackgroundLoop loop = new BackgroundLoop("standby", INTERVAL, this::round);
+  private final BackgroundLoop loop =
+      new BackgroundLoop("standby", INTERVAL, this::round).restingWhenIdle();
 
   // Of the loop, then of close.
   private final Map<String, VectorFill> fills = new HashMap<>();
@@ -79,6 +81,7 @@ public final class VectorFiller implements AutoCloseable {
       resign();
       return;
     }
+    Idleness.PROCESS.noticeWork();
     if (election.isEmpty()) {
       election =
           Optional.of(LeaderElection.start(progresses.store(), "standby/filler", "filler", LEASE));

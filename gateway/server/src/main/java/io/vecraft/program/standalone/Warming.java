@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.Standby;
@@ -51,6 +52,8 @@ final class Warming implements AutoCloseable {
 
   /** The server is idle after this time without a request. */
   private static final Duration QUIET = Duration.ofMillis(200);
+
+  private static final Duration IDLE_LOOK = Duration.ofSeconds(2);
 
   /** While vectors wait for the graph, a pause is so many times as long as the work before it. */
   private static final int PAUSE_FACTOR = 9;
@@ -130,7 +133,8 @@ final class Warming implements AutoCloseable {
   /** Waits for kinds that need a round; none if all are done, or the server closes before. */
   private List<Kind> awaitDue() {
     long lookNanos = 0;
-    while (!kinds.stream().allMatch(Kind::isDone) && pause(QUIET.toNanos() + 100 * lookNanos)) {
+    while (!kinds.stream().allMatch(Kind::isDone)
+        && pause((Idleness.PROCESS.isIdle() ? IDLE_LOOK : QUIET).toNanos() + 100 * lookNanos)) {
       long began = System.nanoTime();
       List<Kind> due =
           busy.getAsBoolean() ? List.of() : kinds.stream().filter(Kind::isDue).toList();

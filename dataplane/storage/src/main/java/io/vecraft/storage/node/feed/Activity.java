@@ -1,5 +1,6 @@
 package io.vecraft.storage.node.feed;
 
+import io.vecraft.common.Idleness;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -25,6 +26,7 @@ public final class Activity {
 
   /** A record was applied or indexed. */
   void notice() {
+    Idleness.PROCESS.noticeWork();
     changed = nanos.getAsLong();
   }
 

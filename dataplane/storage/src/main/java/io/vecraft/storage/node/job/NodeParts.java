@@ -24,7 +24,7 @@ public record NodeParts(
 
   /** A loop of this node that is not started yet. */
   public BackgroundLoop loop(String name, Duration pause, BackgroundLoop.Task task) {
-    return new BackgroundLoop(name + "-" + config.name(), pause, task);
+    return new BackgroundLoop(name + "-" + config.name(), pause, task).restingWhenIdle();
   }
 
   /** A loop that looks at all replicas, and so follows their {@link Activity}. */
