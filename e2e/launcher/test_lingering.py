@@ -321,6 +321,7 @@ def test_a_released_package_works_before_beside_and_after_it(
     first, _ = scripts.run("a")
     second, ids = scripts.run("b", "assert not hasattr(vecraft, '_linger')", env=released)
     assert (second != first, ids) == (True, "ab")
+    assert not (scripts.folder / "linger.json").exists()
     ends(first)
     ends(second)
 

@@ -62,6 +62,8 @@ public final class EndpointFile {
     Files.deleteIfExists(file);
     // Others hold this byte only for a moment, to see whether it is free.
     holdOnly(locks.lock(SERVER, 1, false));
+    // A process that lingers looks only once a second, and would miss a server that ends sooner.
+    Files.deleteIfExists(file.resolveSibling(Lingering.FILE));
     Path part = file.resolveSibling("endpoint.json.part");
     Files.writeString(
         part,

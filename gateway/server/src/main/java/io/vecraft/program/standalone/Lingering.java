@@ -26,7 +26,7 @@ import java.util.Optional;
  * folder may be in progress. Not for use by several threads.
  */
 public final class Lingering {
-  private static final String FILE = "linger.json";
+  static final String FILE = "linger.json";
 
   /** Scripts over many folders must not fill the memory with processes. */
   private static final int PROCESSES_MAX = 4;
