@@ -80,7 +80,9 @@ def compiler_seconds(pids: Sequence[int]) -> float:
     return total
 
 
-def warm_up(pids: Sequence[int], load: Callable[[], object]) -> dict[str, float]:
+def warm_up(
+    pids: Sequence[int], load: Callable[[], object], seconds_max: float = WARM_UP_MAX
+) -> dict[str, float]:
     """Lets load run until the compilers rest, because they take the cores that are measured."""
     began = time.monotonic()
     while True:
@@ -88,7 +90,7 @@ def warm_up(pids: Sequence[int], load: Callable[[], object]) -> dict[str, float]
         load()
         now = time.monotonic()
         part = (compiler_seconds(pids) - compiling) / (now - since)
-        if part < COMPILING_MAX or now - began > WARM_UP_MAX:
+        if part < COMPILING_MAX or now - began > seconds_max:
             return {
                 "warm_up_s": round(now - began),
                 "compiling_cores": round(part, 2),

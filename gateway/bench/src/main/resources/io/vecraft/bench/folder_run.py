@@ -5,6 +5,7 @@ from __future__ import annotations
 import csv
 import importlib
 import json
+import os
 import random
 import subprocess
 import sys
@@ -87,7 +88,12 @@ def run(work: str, pause: str, name: str, folder: str) -> Figures:
             Path(folder, "linger.json").unlink()
             time.sleep(2)
 
+    # With these, no server would wait for the next script, as it does on a laptop.
+    for variable in ("CI", "VECRAFT_LINGER_S"):
+        os.environ.pop(variable, None)
     first = script("first")
+    if name == "vecraft" and not Path(folder, "linger.json").exists():
+        raise RuntimeError("the server does not linger; stop those of other folders that do")
     peak = first["MiB"] + server_mib(folder, "VmHWM")
     time.sleep(int(pause) if name == "vecraft" else 0)
     lingering = server_mib(folder, "VmRSS")
