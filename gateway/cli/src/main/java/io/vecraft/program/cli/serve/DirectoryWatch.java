@@ -28,8 +28,7 @@ final class DirectoryWatch {
 
   private DirectoryWatch(List<HeldDirectory> directories) {
     this.directories = directories;
-    this.loop =
-        new BackgroundLoop("directory-watch", INTERVAL, this::check).restingWhenIdle().start();
+    this.loop = new BackgroundLoop("directory-watch", INTERVAL, this::check).start();
   }
 
   /** Watches until the server that it guards is closed. */
