@@ -260,13 +260,14 @@ def test_the_titles_of_charts_in_a_workbook_are_read():
 def test_an_equation_keeps_its_brackets_and_fractions():
     equation = (
         "<m><oMath><f><num><t>1</t><t>2</t></num><den><t>3</t></den></f>"
-        "<d><e><t>a+b</t></e></d></oMath></m>"
+        "<d><e><t>a+b</t></e></d>"
+        "<rad><deg><t>3</t></deg><e><t>8</t></e></rad></oMath></m>"
     )
     file, deck = docx.Document(), pptx.Presentation()
     title = deck.slides.add_slide(deck.slide_layouts[0]).shapes.title.text_frame.paragraphs[0]
     for name, whole, paragraph in (("a.docx", file, file.add_paragraph()), ("a.pptx", deck, title)):
         paragraph._p.append(parse_xml(equation))
-        assert "(12)/(3) (a+b)" in document(name, whole).text
+        assert "(12)/(3) (a+b) (8)^(1/3)" in document(name, whole).text
 
 
 def test_signs_are_read_and_pasted_metafiles_are_reported():

@@ -304,6 +304,14 @@ def test_a_field_that_is_added_while_its_file_is_read_stays(docs, book, monkeypa
     assert docs.get("book/a.md").metadata["checked"] and texts(docs) == {"a.md": "Tulips"}
 
 
+def test_a_record_that_is_deleted_while_its_file_is_read_is_written(docs, book, monkeypatch):
+    docs.sync(write(book, {"a.md": "Roses"}))
+    read = File.document
+    monkeypatch.setattr(File, "document", lambda *all: (docs.delete("book/a.md"), read(*all))[1])
+    docs.sync(write(book, {"a.md": "Tulips"}))
+    assert texts(docs) == {"a.md": "Tulips"}
+
+
 def test_another_folder_of_the_name_is_refused_and_a_moved_one_continues(docs, book, tmp_path):
     docs.sync(write(book, {"README": "work", "a": "plans", "b": "more"}))
     with pytest.raises(ConflictError, match="another source"):

@@ -19,6 +19,7 @@ class Format(NamedTuple):
     function: str = "read"
     is_binary: bool = True
     #: Raise it when the function gives other text, so that its files are read again.
+    #: Mail has the other formats as attachments, so its version rises with theirs.
     version: int = 1
 
 
@@ -30,9 +31,9 @@ _SUFFIXES = {
     "xml": Format("text", "xml_text", False),
     "ipynb": Format("notebook", is_binary=False),
     "html htm xhtml": Format("html", is_binary=False),
-    "eml mht mhtml": Format("mail"),
-    "mbox": Format("mail", "mailbox"),
-    "msg": Format("mail", "outlook"),
+    "eml mht mhtml": Format("mail", version=2),
+    "mbox": Format("mail", "mailbox", version=2),
+    "msg": Format("mail", "outlook", version=2),
     "pdf": Format("pdf", version=2),
     "rtf": Format("rtf"),
     "epub": Format("epub"),

@@ -7,7 +7,7 @@ from xml.etree.ElementTree import Element
 from .package import value
 
 _PARTS = {"sup": "^{} ", "sub": "_{} ", "num": " ({})", "den": "/({}) ", "e": " {}"}
-_PARTS |= {"rad": " √({}) ", "deg": " {} ", "lim": " {} ", "fName": " {}", "oMath": " {} "}
+_PARTS |= {"rad": " √({}) ", "lim": " {} ", "fName": " {}", "oMath": " {} "}
 
 
 def linear(element: Element) -> str:
@@ -19,6 +19,8 @@ def linear(element: Element) -> str:
     if tag == "d":
         inner = _sign(element, "sepChr", "|").join(linear(e).strip() for e in element.findall("e"))
         return _sign(element, "begChr", "(") + inner + _sign(element, "endChr", ")")
+    if tag == "rad" and (degree := "".join(map(linear, element.findall("deg")))):
+        return f" ({''.join(map(linear, element.findall('e'))).strip()})^(1/{degree}) "
     text = "".join(map(linear, element))
     if tag == "nary":
         return _sign(element, "chr", "∫") + text
