@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,18 +26,24 @@ final class TextFile {
 
   private final MemorySegment data;
   private final @Nullable Arena arena;
+  private final boolean isReleasable;
   private final AtomicInteger users = new AtomicInteger(1);
   private volatile @Nullable StoredFile stored;
 
-  private TextFile(MemorySegment data, @Nullable Arena arena) {
+  private TextFile(MemorySegment data, @Nullable Arena arena, boolean isReleasable) {
     this.data = data;
     this.arena = arena;
+    this.isReleasable = isReleasable;
   }
 
   /** A new file, with one user. */
   static TextFile of(long bytes, Consumer<MemorySegment> fill) {
     Arena arena = bytes > COLLECTED_BYTES_MAX ? Arena.ofShared() : null;
-    var file = new TextFile((arena == null ? Arena.ofAuto() : arena).allocate(bytes), arena);
+    Arena owner = arena == null ? Arena.ofAuto() : arena;
+    Optional<MemorySegment> releasable = BlobFile.allocateReleasable(owner, bytes);
+    var file =
+        new TextFile(
+            releasable.orElseGet(() -> owner.allocate(bytes)), arena, releasable.isPresent());
     fill.accept(file.data);
     return file;
   }
@@ -51,7 +58,7 @@ final class TextFile {
     try {
       BlobFile blob = BlobFile.open(directory, stored, arena == null ? Arena.ofAuto() : arena);
       blob.verify(0, blob.data().byteSize());
-      var file = new TextFile(blob.data(), arena);
+      var file = new TextFile(blob.data(), arena, /* isReleasable= */ false);
       file.stored = stored;
       return file;
     } catch (IOException | RuntimeException e) {
@@ -76,12 +83,18 @@ final class TextFile {
     return stored;
   }
 
-  /** Writes it unless an earlier checkpoint has it. */
+  /**
+   * Writes it unless an earlier checkpoint has it. A large one is read from there afterwards, as
+   * after a restart.
+   */
   StoredFile store(Path directory, long generation, String name) throws IOException {
     StoredFile file = stored;
     if (file == null) {
       file = BlobFile.write(directory, PREFIX + generation + "." + name, data);
       stored = file;
+      if (isReleasable) {
+        BlobFile.leaveTo(directory.resolve(file.name()), data);
+      }
     }
     return file;
   }
