@@ -14,12 +14,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Decides which words of a query are typos, and of what. All counts are sums over the shards and
@@ -36,6 +33,7 @@ final class Typos {
   private static final int SUSPECTS_MAX = 32;
   private static final int SUSPECT_RECORDS_MAX = 2;
   private static final int COMMONER_BY = 10;
+  private static final long UNCOUNTED = -1;
 
   private static final Comparator<FoundSpellings.Entry> BEST_FIRST =
       Comparator.comparingInt(FoundSpellings.Entry::getEdits)
@@ -73,22 +71,28 @@ final class Typos {
         byTerm.put(field.getTerms(t), counts.get(t));
       }
       for (Plain word : wording.in(TextSearch.analysis(field.getDefinition())).plainWords()) {
-        Stream<Long> completed =
-            IntStream.range(0, field.getGroupsCount())
-                .filter(g -> field.getGroups(g).getStart() == word.start())
-                .mapToObj(g -> counts.get(field.getTermsCount() + g));
         // A word that a long query leaves out has no count.
-        Stream.concat(word.terms().stream().map(byTerm::get).filter(Objects::nonNull), completed)
-            .max(Long::compare)
-            .ifPresent(
-                count -> byOffset.merge(word.start(), new Suspect(word, count, 1), Suspect::and));
+        long most = UNCOUNTED;
+        for (String term : word.terms()) {
+          most = Math.max(most, byTerm.getOrDefault(term, UNCOUNTED));
+        }
+        for (int g = 0; g < field.getGroupsCount(); g++) {
+          if (field.getGroups(g).getStart() == word.start()) {
+            most = Math.max(most, counts.get(field.getTermsCount() + g));
+          }
+        }
+        if (most != UNCOUNTED) {
+          byOffset.merge(word.start(), new Suspect(word, most, 1), Suspect::and);
+        }
       }
     }
     this.suspects =
-        byOffset.values().stream()
-            .filter(s -> s.fields == query.getFieldsCount() && s.records <= SUSPECT_RECORDS_MAX)
-            .limit(SUSPECTS_MAX)
-            .toList();
+        byOffset.isEmpty()
+            ? List.of()
+            : byOffset.values().stream()
+                .filter(s -> s.fields == query.getFieldsCount() && s.records <= SUSPECT_RECORDS_MAX)
+                .limit(SUSPECTS_MAX)
+                .toList();
   }
 
   /** Finds the corrections, in one round if there are suspects. */

@@ -56,6 +56,9 @@ public final class ShardVectors implements AutoCloseable {
   private volatile VectorIndexConfig config;
   private volatile Optional<VectorIndex> index;
 
+  /** Each vector below it was seen to belong to the row of its own number, as after an import. */
+  private volatile int inStep;
+
   private ShardVectors(
       VectorIndexConfig config,
       VersionTable rows,
@@ -281,13 +284,31 @@ public final class ShardVectors implements AutoCloseable {
   public IntUnaryOperator visibleRows(long stamp) {
     int end = rows.firstAbove(stamp);
     boolean noneEnded = rows.noneEnded(end);
+    int known = noneEnded ? inStepBelow(end) : 0;
     return ordinal -> {
+      if (ordinal < known) {
+        return ordinal;
+      }
       int row = newest.getInt(ordinal, 0) - 1;
       if (row == NONE || row >= end) {
         return visibleRow(ordinal, stamp);
       }
       return noneEnded || rows.end(row) > stamp ? row : NONE;
     };
+  }
+
+  /** Extends {@link #inStep} a little. A race between searches only repeats some of the work. */
+  private int inStepBelow(int end) {
+    int from = inStep;
+    int most = (int) Math.min(Math.min(end, size()), (long) from + STEP);
+    int to = from;
+    while (to < most && newest.getInt(to, 0) - 1 == to) {
+      to++;
+    }
+    if (to > from) {
+      inStep = to;
+    }
+    return Math.min(to, end);
   }
 
   /** The vector of a row, or none; of passages their slot. */
