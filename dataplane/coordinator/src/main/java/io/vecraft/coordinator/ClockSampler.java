@@ -35,7 +35,7 @@ public final class ClockSampler implements AutoCloseable {
   /** Begins to ask. */
   public static ClockSampler start(SamplingClock clock, Duration pause) {
     var sampler = new ClockSampler(clock, pause);
-    sampler.loop.start().wake();
+    sampler.loop.startOnPlatform().wake();
     return sampler;
   }
 

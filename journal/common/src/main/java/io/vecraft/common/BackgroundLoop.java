@@ -71,7 +71,10 @@ public final class BackgroundLoop implements AutoCloseable {
     return start(Threads.virtual(name));
   }
 
-  /** The same on a platform thread, for runs that compute for long or must be punctual. */
+  /**
+   * The same on a platform thread, for runs that compute for long, must be punctual, or continue
+   * while the process is idle: waking a virtual thread wakes several others.
+   */
   public BackgroundLoop startOnPlatform() {
     return start(Threads.platform(name));
   }

@@ -110,7 +110,7 @@ public final class ExpirySweeper implements AutoCloseable {
   }
 
   public ExpirySweeper start() {
-    loop.start();
+    loop.startOnPlatform();
     return this;
   }
 

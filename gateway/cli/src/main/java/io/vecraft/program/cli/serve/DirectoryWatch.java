@@ -28,7 +28,7 @@ final class DirectoryWatch {
 
   private DirectoryWatch(List<HeldDirectory> directories) {
     this.directories = directories;
-    this.loop = new BackgroundLoop("directory-watch", INTERVAL, this::check).start();
+    this.loop = new BackgroundLoop("directory-watch", INTERVAL, this::check).startOnPlatform();
   }
 
   /** Watches until the server that it guards is closed. */
