@@ -71,7 +71,8 @@ sealed interface EmbeddingSettings
       default ->
           throw Reader.invalid(
               "provider",
-              "is unknown, known are hashing, openai and onnx; the name of a model has the form OWNER/NAME");
+              "is unknown, known are hashing, openai and onnx; the name of a model has the form OWNER/NAME,"
+                  + " or is english or multilingual");
     };
   }
 
