@@ -1,6 +1,7 @@
 package io.vecraft.inference.model;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -45,12 +48,30 @@ public final class SentenceModel {
     this.threads = threads;
     this.fingerprint = fingerprint;
     this.settings = files.settings();
-    this.tokenizer = new Tokenizer(files.tokenizer());
+    // The first answer of a script waits for both, so they are loaded side by side.
+    var reading =
+        CompletableFuture.supplyAsync(
+            () -> new Tokenizer(files.tokenizer()),
+            task -> Threads.startOnPlatform("tokenizer-load", task));
     try {
       this.graph = OnnxGraph.of(files);
     } catch (ModelException e) {
-      tokenizer.close();
+      loaded(reading).close();
       throw e;
+    }
+    try {
+      this.tokenizer = loaded(reading);
+    } catch (ModelException e) {
+      graph.close();
+      throw e;
+    }
+  }
+
+  private static Tokenizer loaded(CompletableFuture<Tokenizer> reading) {
+    try {
+      return reading.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof ModelException cause ? cause : e;
     }
   }
 
