@@ -260,7 +260,7 @@ def test_the_titles_of_charts_in_a_workbook_are_read():
 def test_an_equation_keeps_its_brackets_and_fractions():
     equation = (
         "<m><oMath><f><num><t>1</t><t>2</t></num><den><t>3</t></den></f>"
-        "<d><e><t>a+b</t></e></d>"
+        "<d><e><t>a+b</t><r><rPr><vanish/></rPr><t>hidden</t></r></e></d>"
         "<rad><deg><t>3</t></deg><e><t>8</t></e></rad></oMath></m>"
     )
     file, deck = docx.Document(), pptx.Presentation()

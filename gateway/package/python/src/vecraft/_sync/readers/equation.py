@@ -14,7 +14,7 @@ def linear(element: Element) -> str:
     tag = element.tag
     if tag == "t":
         return element.text or ""
-    if tag in ("del", "moveFrom"):
+    if tag in ("del", "moveFrom") or value(element, "rPr/vanish") in ("", "1", "true", "on"):
         return ""
     if tag == "d":
         inner = _sign(element, "sepChr", "|").join(linear(e).strip() for e in element.findall("e"))
