@@ -96,10 +96,6 @@ public final class Rehearsal implements AutoCloseable {
     } catch (IOException | InterruptedException | RuntimeException e) {
       LOG.warn("warming up has failed, so the first searches are slower: {}", e.toString());
     }
-    if (complete) {
-      // An idle JVM would keep the memory.
-      System.gc();
-    }
   }
 
   private void rehearse(Path directory, Duration budget, Shape shape)
@@ -124,6 +120,10 @@ public final class Rehearsal implements AutoCloseable {
         while (server.isCold() && server.warmingSearches() < searches && !cancelled) {
           Thread.sleep(LOOK);
         }
+      }
+      if (!cancelled) {
+        // The heap would grow by each closed server, and an idle JVM would keep that memory.
+        System.gc();
       }
     }
     complete = !cancelled;
