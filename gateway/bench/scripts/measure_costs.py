@@ -38,7 +38,7 @@ def idle_percent(pid: int, seconds: float) -> float:
     time.sleep(seconds * 3 / 4)
     before = running.cpu_seconds([pid])
     time.sleep(seconds / 4)
-    return round(400 * (running.cpu_seconds([pid]) - before) / seconds, 1)
+    return round(400 * (running.cpu_seconds([pid]) - before) / seconds, 2)
 
 
 def idle(collections: int, seconds: float) -> dict[str, float]:

@@ -1,4 +1,4 @@
-"""Compares the model "english" in 8 bits and in floats on labelled sets in the form of BEIR.
+"""Compares a model in 8 bits and in floats on labelled sets in the form of BEIR.
 
 It also counts the questions that a threshold lets through: a set's own, and those of the set
 before it, which should be about another subject.
@@ -20,6 +20,10 @@ import vecraft
 
 import reporting
 
+IN_FLOATS = {
+    "english": "Xenova/all-MiniLM-L6-v2",
+    "multilingual": "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2",
+}
 THRESHOLDS = (0.2, 0.3, 0.4)
 THRESHOLD_QUESTIONS = 200
 
@@ -60,13 +64,15 @@ def answered(docs: vecraft.Collection, folder: Path) -> dict[str, Any]:
 def main() -> None:
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("sets", type=Path, nargs="+")
-    sets = options.parse_args().sets
-    reporting.begin({"sets": sets})
+    options.add_argument("--model", choices=IN_FLOATS, default="english")
+    given = options.parse_args()
+    sets = given.sets
+    reporting.begin({"sets": [folder.name for folder in sets], "model": given.model})
     with tempfile.TemporaryDirectory() as work, vecraft.connect(Path(work, "data")) as db:
         for folder, other in zip(sets, [sets[-1], *sets], strict=False):
             row = {"set": folder.name}
             records = [{"id": i, "text": t} for i, t in texts(folder / "corpus.jsonl").items() if t]
-            for precision, model in {"float": "Xenova/all-MiniLM-L6-v2", "int8": "english"}.items():
+            for precision, model in {"float": IN_FLOATS[given.model], "int8": given.model}.items():
                 docs = db.create_collection(f"{folder.name}-{precision}", embedding=model)
                 docs.upload(records)
                 for mode in ("vector", "hybrid"):

@@ -16,6 +16,7 @@ import subprocess
 import sys
 import unicodedata
 from collections import Counter
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -36,15 +37,18 @@ FLAT = dict(zip(("fodt", "fodp", "fods"), CONVERSIONS.values(), strict=True))
 #: The headings that the two readers and LibreOffice add.
 LABELS = {"slide", "number", "notes", "comments", "headers", "and", "footers", "overview", "sheet"}
 
+#: The text of a file, and the problems that its reader has reported.
+Reading = tuple[str, Sequence[str]]
 
-def converted(files, target, folder):
+
+def converted(files: list[Path], target: str, folder: Path) -> dict[Path, Path]:
     if files:
-        command = ["soffice", "--headless", "--convert-to", target, "--outdir", folder]
+        command = ["soffice", "--headless", "--convert-to", target, "--outdir", str(folder)]
         subprocess.run([*command, *files], capture_output=True, check=True)
     return {file: folder / f"{file.stem}.{target.split(':')[0]}" for file in files}
 
 
-def write_references(files, work):
+def write_references(files: list[Path], work: Path) -> None:
     shown = {file: file for file in files if not (work / f"{file.name}.txt").exists()}
     for target, suffixes in CONVERSIONS.items():
         for suffix in suffixes.split():
@@ -60,7 +64,7 @@ def write_references(files, work):
                 (work / f"{file.name}.txt").write_text(page.inner_text("html"))
 
 
-def write_held_texts(files, work):
+def write_held_texts(files: list[Path], work: Path) -> None:
     for target, suffixes in FLAT.items():
         for suffix in suffixes.split():
             some = [
@@ -71,7 +75,7 @@ def write_held_texts(files, work):
                 (work / f"{file.name}.held").write_text(text)
 
 
-def held_text(element):
+def held_text(element: ElementTree.Element) -> str:
     tag = element.tag.rpartition("}")[2]
     if tag in ("binary-data", "meta", "settings", "styles", "tracked-changes", "desc"):
         return " "
@@ -81,20 +85,20 @@ def held_text(element):
     return f" {element.get(element.tag.removesuffix(tag) + 'name', '') * (tag == 'table')} {text} "
 
 
-def units(text):
+def units(text: str) -> set[str]:
     signs = "[\u3040-\u30ff\u3400-\u9fff]"
     return words(re.sub(signs, " ", text)) | set(re.findall(signs, text))
 
 
-def words(text):
+def words(text: str) -> set[str]:
     return set(re.findall(r"[^\W_]{2,}", unicodedata.normalize("NFKC", text).lower())) - LABELS
 
 
-def is_right(own, required, allowed):
+def is_right(own: set[str], required: set[str], allowed: set[str]) -> bool:
     return len(own & required) >= 0.98 * len(required) and len(own & allowed) >= 0.9 * len(own)
 
 
-def by_vecraft(file, _):
+def by_vecraft(file: Path, _: Path) -> Reading:
     try:
         document = read(Content(file.name, file.read_bytes()))
         return document.text, document.warnings
@@ -102,7 +106,7 @@ def by_vecraft(file, _):
         return "", [str(error)]
 
 
-def by_markitdown(file, work):
+def by_markitdown(file: Path, work: Path) -> Reading:
     kept = work / f"{file.name}.md"
     try:
         if not kept.exists():
@@ -113,7 +117,7 @@ def by_markitdown(file, work):
     return re.sub(r"!\[[^]]*]\([^)]*\)|]\([^)]*\)", " ", kept.read_text()), []
 
 
-def count(files, work, reader):
+def count(files: list[Path], work: Path, reader: Callable[[Path, Path], Reading]) -> Counter[str]:
     counts = Counter(dict.fromkeys(("files", "as printed", "right", "reported", "different"), 0))
     for file in files:
         shown, held = work / f"{file.name}.txt", work / f"{file.name}.held"
@@ -134,7 +138,7 @@ def count(files, work, reader):
     return counts
 
 
-def main(work, *folders):
+def main(work: Path, *folders: Path) -> None:
     reporting.begin({"sets": [folder.name for folder in folders]})
     suffixes = [".pdf", ".html", ".htm", *" ".join(CONVERSIONS.values()).split()]
     for folder in folders:

@@ -72,13 +72,14 @@ class Vecraft(Database):
             self.notes.upload([{"text": text} for text in texts], vectors=base, progress=False)
         else:
             self.notes.upload(base, progress=False)
-        while not self.is_indexed(len(base)):
-            time.sleep(0.05)
+        # Each look takes time from the indexing, so there are few while much is left.
+        while left := self.not_indexed(len(base)):
+            time.sleep(min(1.0, 0.05 + left / 50_000))
 
-    def is_indexed(self, records: int) -> bool:
+    def not_indexed(self, records: int) -> int:
         info = self.notes.info()
         waiting = sum(shard["not_indexed_vectors"] for shard in info.raw["shard_states"])
-        return bool(info.records == records and waiting == 0)
+        return int(abs(records - info.records) + waiting)
 
     def open(self) -> None:
         self.db = self.package.connect(self.folder)
