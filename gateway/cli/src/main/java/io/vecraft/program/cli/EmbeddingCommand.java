@@ -3,6 +3,7 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
@@ -217,10 +218,22 @@ final class EmbeddingCommand implements Runnable {
             "",
             "");
       }
-      return done(
-          out,
-          set(api, "embedding", standby),
-          "Switched the embedding of collection %s. Writes compute the former one too, until \"embedding drop-standby\".");
+      JsonNode switched = set(api, "embedding", standby);
+      String message = "Switched the embedding of collection %s.";
+      if (switched.path(STANDBY).isObject()) {
+        message += " Writes compute the former one too, until \"embedding drop-standby\".";
+      }
+      if (switched
+          .path("annotations")
+          .path(TextFields.SEARCH_MODE)
+          .asText()
+          .equals(TextFields.BY_WORDS)) {
+        message +=
+            " Searches still rank by words alone, until \"collection alter %<s --annotations "
+                + TextFields.SEARCH_MODE
+                + "=\".";
+      }
+      return done(out, switched, message);
     }
   }
 

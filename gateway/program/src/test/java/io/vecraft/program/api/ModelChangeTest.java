@@ -361,6 +361,23 @@ class ModelChangeTest {
   }
 
   @Test
+  void theSwitchSaysWhatIsLeftToDo() throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("imported.jsonl"), "{\"id\":\"a\",\"text\":\"apple\"}");
+    run(0, "import", file.toString());
+    server.ok("PUT", "words-alone", "{'text_fields':{'text':{}}}");
+    for (String name : List.of("imported", "words-alone")) {
+      begin(name, PLAIN);
+      awaitStandby(name, "ready");
+    }
+
+    assertThat(run(0, "embedding", "switch", "imported"))
+        .contains("drop-standby", "collection alter imported --annotations vecraft.search_mode=");
+    assertThat(run(0, "embedding", "switch", "words-alone").strip())
+        .isEqualTo("Switched the embedding of collection words-alone.");
+  }
+
+  @Test
   @Tag("ci_tier")
   void theJavaClientChangesToALocalModelWithPassages() {
     server.create("java", PLAIN);
