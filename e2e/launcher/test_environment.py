@@ -141,6 +141,12 @@ def test_options_for_other_programs_do_not_stop_a_command(program: Program, vari
     assert "-XX:+UseSerialGC" in flags and "-XX:ErrorFile=two words" in flags
 
 
+@pytest.mark.parametrize("option", ["-XX:NewSize=96m", "-XX:MinHeapFreeRatio=65"])
+def test_sizes_of_the_user_replace_those_of_a_small_server(program: Program, option: str) -> None:
+    own = {"VECRAFT_JAVA_OPTS": option}
+    assert "-XX:+UseG1GC" in jvm_flags(program, "standalone", "--exit-when-unused", env=own)
+
+
 def test_options_for_vecraft_choose_the_collector(program: Program) -> None:
     options = {"VECRAFT_JAVA_OPTS": "-XX:+UseParallelGC -Xms2g", "VECRAFT_HEAP": "2g"}
     assert "-XX:+UseParallelGC" in jvm_flags(program, "status", env=options)

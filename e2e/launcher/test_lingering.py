@@ -6,6 +6,7 @@ import contextlib
 import json
 import os
 import pty
+import re
 import shutil
 import signal
 import subprocess
@@ -398,3 +399,21 @@ def test_it_warms_up_outside_the_folder_and_then_rests(scripts: Scripts, program
     held |= set(Path(f"/proc/{server}/maps").read_text().split())
     inside = {Path(name).name for name in held if name.startswith(str(scripts.folder.resolve()))}
     assert inside == {"endpoint.lock", "server.log"}
+
+
+@pytest.mark.last_tier
+def test_an_idle_notebook_gets_its_heap_back_and_then_wakes_its_server(scripts: Scripts) -> None:
+    log = scripts.program.directory / "gc.log"
+    notebook = """
+docs.upload({"id": i, "vector": [1, i], "note": "x" * 50_000} for i in range(2_000))
+input()
+docs.upsert({"id": "late", "vector": [-1, 0]})
+print(docs.search([-1, 0], k=1)[0].id)
+"""
+    options = {"VECRAFT_JAVA_OPTS": f"-XX:TieredStopAtLevel=1 -Xlog:gc:file={log}"}
+    with scripts.start("a", notebook, env=options) as script:
+        scripts.read(script)
+        until(lambda: "System.gc()" in log.read_text(), "a collection of garbage")
+        used, kept = re.findall(r"System.gc\D+(\d+)M->\d+M\((\d+)M", log.read_text())[0]
+        assert int(kept) < int(used)
+        assert script.communicate("\n", TIMEOUT_S)[0] == "late\n"

@@ -272,6 +272,9 @@ public final class StandaloneCommand implements Callable<Integer> {
           address.withdraw();
           server.close();
         }));
+    if (exitWhenUnused) {
+      opened.add(new IdleHeap().start());
+    }
     String endpoint = edge.endpoint(server.port());
     address.publish(endpoint, exitWhenUnused);
     out.line("Vecraft is ready at %s", endpoint);
