@@ -75,16 +75,25 @@ def by_package(rows: list[Row], titles: dict[str, str]) -> str:
     return table(["", *(f"{row['package']} {row['version']}" for row in rows)], lines)
 
 
-def origin(report: str, commit_file: str) -> str:
-    known, commit = read(report)["machine"], (HERE / commit_file).read_text().strip()
+def commit_of(report: str) -> str:
+    own = HERE / f"{report}.commit"
+    return (own if own.exists() else HERE / "commit").read_text().strip()
+
+
+def origin(report: str) -> str:
+    known = read(report)["machine"]
     return (
-        f"commit {commit}, on {known['cores']} cores of an {known['cpu']} with "
+        f"commit {commit_of(report)}, on {known['cores']} cores of an {known['cpu']} with "
         f"{known['memory_mib'] / 1024:.0f} GiB and Java {known['java']}"
     )
 
 
 def machine() -> str:
-    return f"Unless a section names its commit, it is of {origin('notebook', 'commit')}.\n"
+    return f"Unless a section names its commit, it is of {origin('journal')}.\n"
+
+
+def caption(report: str) -> str:
+    return f"These figures are of {origin(report)}.\n\n"
 
 
 def ours_and_peer() -> tuple[Row, Row]:
@@ -112,16 +121,13 @@ def folder() -> str:
             "P99 ms": "a question right after the sync, P99 ms",
         }
     )
-    return f"These figures are of {origin('folder', 'folder.commit')}.\n\n" + by_package(
-        read("folder")["folder"], titles
-    )
+    return caption("folder") + by_package(read("folder")["folder"], titles)
 
 
 def whole(report: str, *names: str) -> str:
     """Tables of a report with all their columns."""
     tables = [columns(rows, *rows[0]) for rows in map(read(report).__getitem__, names)]
-    commit = (HERE / f"{report}.commit").read_text().strip()
-    return "\n".join([f"These figures are of commit {commit}.\n", *tables])
+    return "\n".join([f"These figures are of commit {commit_of(report)}.\n", *tables])
 
 
 def python_ratios() -> Iterator[Line]:
@@ -141,15 +147,6 @@ def python_ratios() -> Iterator[Line]:
     yield "import, until all is indexed", best["best peer"], best["vecraft : peer"]
 
 
-def wheel_ratios() -> Iterator[Line]:
-    for what, figure in (
-        ("first answer of a script, no server running", "first answer s"),
-        ("`vecraft collection list`", "collection list s"),
-    ):
-        (row,) = where(read("wheels")["wheels"], {"figure": figure})
-        yield what, "the previous release", row["ratio"]
-
-
 def hybrid_ratios() -> Iterator[Line]:
     for kind in ("text", "hybrid"):
         (best,) = where(read("hybrid")["hybrid_ratios"], {"figure": f"{kind} P50 ms"})
@@ -164,10 +161,10 @@ def library_ratios() -> Iterator[Line]:
             for name in ("vecraft", "SymphonyQG")
         )
         yield f"the index alone at recall {recall}, queries/s", "SymphonyQG", ours / peer
-    wanted = {"codes": "default", "protocol": "REST", "connections": 4, "hnswlib recall": 0.95}
-    (row,) = where(report["overhead"], wanted)
-    what = f"the server's processor time a query at recall {row['recall']:.2f}"
-    yield what, "hnswlib alone at 0.95", row["ratio"]
+    wanted = {"codes": "default", "protocol": "REST", "connections": 4}
+    for row in where(report["overhead"], wanted):
+        what = f"the server's processor time a query at recall {row['recall']:.2f}"
+        yield what, f"hnswlib alone at {row['hnswlib recall']}", row["ratio"]
 
 
 def protocol_ratios() -> Iterator[Line]:
@@ -178,15 +175,15 @@ def protocol_ratios() -> Iterator[Line]:
 def ratios() -> str:
     parts = {
         "notebook": python_ratios,
-        "wheels": wheel_ratios,
         "hybrid": hybrid_ratios,
         "libraries": library_ratios,
         "qdrant": protocol_ratios,
     }
-    measured = [part for name, part in parts.items() if (HERE / f"{name}.json").exists()]
+    measured = [name for name in parts if (HERE / f"{name}.json").exists()]
     if not measured:
         raise FileNotFoundError
-    return table(["Vecraft", "against", "ratio"], (line for part in measured for line in part()))
+    lines = ([*line, commit_of(name)] for name in measured for line in parts[name]())
+    return table(["Vecraft", "against", "ratio", "commit"], lines)
 
 
 def notebook() -> str:
@@ -203,23 +200,25 @@ def notebook() -> str:
         "next answer s": "next script: first answer, s",
         "next P50 ms": "its first 100, P50 ms",
     }
-    return by_package(read("notebook")["notebook"], titles)
+    return caption("notebook") + by_package(read("notebook")["notebook"], titles)
 
 
 def hybrid() -> str:
     names = ["rounds", "searchable s"]
     names += [f"{kind} P{rank} ms" for kind in ("text", "hybrid") for rank in (50, 99)]
-    return by_package(read("hybrid")["hybrid"], {name: name for name in names})
+    return caption("hybrid") + by_package(read("hybrid")["hybrid"], {name: name for name in names})
 
 
 def libraries() -> str:
     names = ("engine", "build cpu s", "qps@0.95", "qps@0.99", "bytes/vector")
-    return columns(read("libraries")["hnswlib"], *names)
+    return caption("libraries") + columns(read("libraries")["hnswlib"], *names)
 
 
 def server() -> str:
     rows = where(read("libraries")["protocol"], {"codes": "default", "connections": 4})
-    return columns(rows, "protocol", "recall", "qps", "P50 ms", "P99 ms", "cpu ms")
+    return caption("libraries") + columns(
+        rows, "protocol", "recall", "qps", "P50 ms", "P99 ms", "cpu ms"
+    )
 
 
 def cases(name: str, *wanted: str) -> str:
@@ -255,9 +254,8 @@ def matrix() -> str:
     report = read("matrix")
     if report["divisor"] != 1 or not report["seconds"]:
         sys.exit("matrix.json must be of a run with --divisor 1 and --seconds")
-    return (
-        f"One run with `--seconds {report['seconds']}` of {origin('matrix', 'matrix.commit')}.\n\n"
-        + latencies(report["matrix"], "dimension", "vectors", "shards", "lag")
+    return f"One run with `--seconds {report['seconds']}` of {origin('matrix')}.\n\n" + latencies(
+        report["matrix"], "dimension", "vectors", "shards", "lag"
     )
 
 
@@ -271,6 +269,8 @@ FIGURES: dict[str, Callable[[], str]] = {
     "folder": folder,
     "models": lambda: whole("models", "cosines", "reranker"),
     "precision": lambda: whole("precision", "precision"),
+    "scifact": lambda: whole("scifact", "precision"),
+    "multilingual": lambda: whole("multilingual", "precision"),
     "thresholds": lambda: whole("precision", "thresholds"),
     "readers": lambda: whole("readers", "readers"),
     "costs": lambda: whole("costs", "idle", "edits"),

@@ -49,17 +49,27 @@ def idle(collections: int, seconds: float) -> dict[str, float]:
         return {"collections": collections, "% of a core": idle_percent(pid, seconds)}
 
 
-def edits(count: int, seconds: float) -> dict[str, float]:
+def edits(count: int, seconds: float) -> Iterator[dict[str, float]]:
+    """For the second row, old versions are kept for the least time, which is five minutes."""
     text = "\n".join(" ".join(random.choices(WORDS, k=10)) for _ in range(2_000))[:100_000]
     with server() as (db, pid, data):
         docs = db.create_collection("docs", embedding=EMBEDDING)
         for number in range(count):
             docs.upsert({"id": "a", "text": f"{text}\nedit {number}"})
-        time.sleep(seconds)
-        status = Path(f"/proc/{pid}/status").read_text()
-        resident = int(status.partition("VmRSS:")[2].split()[0]) * 1024
-        disk = sum(file.stat().st_blocks * 512 for file in data.rglob("*"))
-        return {"edits": count, "disk MB": disk // 10**6, "resident MB": resident // 10**6}
+        written = time.monotonic()
+        for after in (seconds, 4 * seconds):
+            time.sleep(max(0, written + after - time.monotonic()))
+            status = Path(f"/proc/{pid}/status").read_text()
+            resident = int(status.partition("VmRSS:")[2].split()[0]) * 1024
+            disk = sum(file.stat().st_blocks * 512 for file in data.rglob("*"))
+            yield {
+                "edits": count,
+                "after s": after,
+                "window s": docs.info().raw["time_travel_window_s"],
+                "disk MB": disk // 10**6,
+                "resident MB": resident // 10**6,
+            }
+            docs.alter(time_travel_window_s=300)
 
 
 def main() -> None:
@@ -71,7 +81,8 @@ def main() -> None:
     reporting.begin(vars(given))
     random.seed(1)
     reporting.add("idle", *(idle(count, given.seconds) for count in given.collections))
-    reporting.add("edits", *(edits(count, given.seconds) for count in given.edits))
+    for count in given.edits:
+        reporting.add("edits", *edits(count, given.seconds))
     reporting.finish()
 
 
