@@ -47,7 +47,9 @@ final class DirectoryLock implements AutoCloseable {
       String owner = Files.readString(path).strip();
       channel.close();
       throw new VecraftException(
-          ErrorCode.UNAVAILABLE, "%s is in use by process %s".formatted(directory, owner));
+          ErrorCode.UNAVAILABLE,
+          "%s is in use by process %s; stop that process, or choose another data directory"
+              .formatted(directory, owner));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot lock " + path, e);
     }
