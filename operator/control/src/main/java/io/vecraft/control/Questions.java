@@ -30,7 +30,9 @@ final class Questions {
         if (!(e.getCause() instanceof StatusRuntimeException refusal)) {
           Threads.reportUnexpected("asking " + one.getKey(), e);
         } else if (refusal.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-          LOG.info("{} is of an earlier release: {}", one.getKey(), refusal.getMessage());
+          // A journal node opens its port before it has opened its partitions.
+          LOG.info(
+              "{} is starting, or runs an earlier release: {}", one.getKey(), refusal.getMessage());
         } else {
           LOG.debug("{} does not answer: {}", one.getKey(), refusal.getMessage());
         }
