@@ -47,7 +47,7 @@ class UpgradeTest implements TellWhy.Teller {
     upgrade(Release.last());
   }
 
-  /** The last release already has today's level. */
+  /** The last release already knows the fields that the test sets. */
   @Test
   void anUpgradeBringsNewFieldsAndTheNextLevel() throws Exception {
     upgrade(Release.ofLowerLevel());
