@@ -58,6 +58,7 @@ final class RestCall {
   private volatile Gate.@Nullable Place heldBytes;
   private @Nullable Call session;
   private volatile @Nullable Call admitted;
+  private volatile boolean awaitsBody;
   private volatile boolean handlerBegan;
 
   RestCall(RestService.Tools tools, RequestHeaders headers) {
@@ -269,19 +270,24 @@ final class RestCall {
     return Faults.of(thrown, write && handlerBegan, requestId);
   }
 
+  /** Notes whether the request waits for its body, so that a timeout can name that cause. */
+  void awaitsBody(boolean awaits) {
+    awaitsBody = awaits;
+  }
+
   /** The answer of a request that ran out of time without an answer of its own. */
   Answer overdue() {
     ErrorCode code =
         write && handlerBegan ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED;
     tools.traffic().error(code.code());
     answered(code.httpStatus());
-    return error(
-            new VecraftException(
-                code,
-                code == ErrorCode.OUTCOME_UNKNOWN
-                    ? "no answer in time; retry with the same request id to learn the outcome"
-                    : "no answer in time"))
-        .header(HeaderNames.REQUEST_ID, requestId);
+    String message = "no answer in time";
+    if (code == ErrorCode.OUTCOME_UNKNOWN) {
+      message += "; retry with the same request id to learn the outcome";
+    } else if (awaitsBody) {
+      message += ", because the request's body has not arrived completely";
+    }
+    return error(new VecraftException(code, message)).header(HeaderNames.REQUEST_ID, requestId);
   }
 
   /** The id of the request, for errors that are answered elsewhere. */

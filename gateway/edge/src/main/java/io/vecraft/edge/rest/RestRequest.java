@@ -79,6 +79,7 @@ final class RestRequest {
     if (!route.hasBody()) {
       return run(route, exchange, NO_BODY);
     }
+    call.awaitsBody(true);
     return HttpResponse.of(body().handle((body, e) -> withBody(route, exchange, body, e)));
   }
 
@@ -90,6 +91,7 @@ final class RestRequest {
     if (failure != null || body == null) {
       return failed(failure == null ? new IllegalStateException("no body") : failure);
     }
+    call.awaitsBody(false);
     try (Scope _ = call.trace().makeCurrent()) {
       return run(route, exchange, body.content().array());
     } catch (Throwable e) {

@@ -426,6 +426,16 @@ class RestRequestTest {
   }
 
   @Test
+  void aTimeoutNamesABodyThatHasNotArrived() {
+    long before = ErrorAnswers.journaled(http);
+    String head = "POST /v1/vectors HTTP/1.1\r\nHost: localhost\r\nX-Timeout-Ms: 100\r\n";
+    var answer = http.send(RawHttp.latin(head + "Content-Length: 100\r\n\r\n{"));
+    assertThat(answer.status()).isEqualTo(504);
+    assertThat(answer.text()).contains("deadline_exceeded", "body has not arrived completely");
+    assertThat(ErrorAnswers.journaled(http)).isEqualTo(before);
+  }
+
+  @Test
   void aTailEndsWhenItsTimeIsUpAndIsInTheSession() {
     var answer = http.send("GET", "/v1/journal/tail?collection=c&from=0", "", "X-Timeout-Ms: 3000");
     assertThat(answer.status()).isEqualTo(200);
