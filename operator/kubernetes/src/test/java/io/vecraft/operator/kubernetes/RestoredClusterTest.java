@@ -261,10 +261,10 @@ class RestoredClusterTest {
         .anyMatch(c -> c.type().equals("Ready") && c.holds());
   }
 
-  private GatewayClient gateway() {
+  private GatewayClient gateway() throws IOException {
     Secret key = client.secrets().inNamespace(NAMESPACE).withName("small-bootstrap-key").get();
     return GatewayClient.http(
-        client.services().inNamespace(NAMESPACE).withName("small-gateway").portForward(8750), key);
+        LosslessForward.toService(client, NAMESPACE, "small-gateway", 8750), key);
   }
 
   private int claims() {
