@@ -32,8 +32,8 @@ record ClusterKeys(KubernetesClient client, LiveCluster cluster) {
     }
   }
 
-  private LocalPortForward forward(String gateway) {
-    return client.pods().inNamespace(cluster.namespace()).withName(gateway).portForward(8750);
+  private LocalPortForward forward(String gateway) throws IOException {
+    return LosslessForward.toPod(client, cluster.namespace(), gateway, 8750);
   }
 
   private static URI endpoint(LocalPortForward forward) {

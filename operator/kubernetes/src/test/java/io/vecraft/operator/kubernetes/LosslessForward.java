@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A forwarded port for large requests.
+ * The forwarded ports of all tests.
  *
  * <p>The JDK's WebSocket refuses a message while the previous one is being sent. Fabric8 7.8
  * ignores that refusal, so its forwarded ports lose bytes when the API server reads slowly. This
@@ -36,10 +36,18 @@ final class LosslessForward {
         client.services().inNamespace(namespace).withName(service).get().getSpec().getSelector();
     Pod pod =
         client.pods().inNamespace(namespace).withLabels(selector).list().getItems().getFirst();
+    return toPod(client, pod, port);
+  }
+
+  static LocalPortForward toPod(KubernetesClient client, Pod pod, int port) throws IOException {
+    return toPod(client, pod.getMetadata().getNamespace(), pod.getMetadata().getName(), port);
+  }
+
+  static LocalPortForward toPod(KubernetesClient client, String namespace, String pod, int port)
+      throws IOException {
     URI address =
         URI.create(client.getMasterUrl().toString())
-            .resolve(
-                "api/v1/namespaces/%s/pods/%s".formatted(namespace, pod.getMetadata().getName()));
+            .resolve("api/v1/namespaces/%s/pods/%s".formatted(namespace, pod));
     return new PortForwarderWebsocket(
             waiting(client.getHttpClient()), Thread::startVirtualThread, CONNECT_TIMEOUT_MS)
         .forward(address.toURL(), port, InetAddress.getLoopbackAddress(), 0);

@@ -44,12 +44,8 @@ final class ShownByPods {
             new String(
                 Base64.getDecoder().decode(secret.getData().get("tls.crt")),
                 StandardCharsets.US_ASCII));
-    try (LocalPortForward forward =
-        client
-            .pods()
-            .inNamespace(namespace)
-            .withName(cluster + "-" + component + "-" + number)
-            .portForward(INTERNAL)) {
+    String pod = cluster + "-" + component + "-" + number;
+    try (LocalPortForward forward = LosslessForward.toPod(client, namespace, pod, INTERNAL)) {
       return wanted.equals(shown(forward.getLocalPort()));
     }
   }
