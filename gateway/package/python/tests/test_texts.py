@@ -10,6 +10,7 @@ import uuid
 import warnings
 from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -287,3 +288,28 @@ def test_the_model_changes_and_an_earlier_scroll_is_embedded_again(
     assert moved.raw["embedding"] == other | {"url": service.url + "/embeddings"}
     docs.upsert(earlier)
     assert docs.get("cat").vector == served("Cats sleep")
+
+
+def test_a_switch_warns_while_searches_ignore_the_model(
+    db: vecraft.Database, service: Service, tmp_path: Path
+) -> None:
+    file = tmp_path / "switched.jsonl"
+    file.write_text("\n".join(json.dumps(row) for row in ROWS))
+    docs = db.import_file(file)
+    docs.prepare_embedding(
+        {"provider": "openai", "url": service.url, "model": "m", "dimension": DIMENSION}
+    )
+
+    with pytest.warns(VecraftWarning, match="still rank by words alone") as caught:
+        docs.switch_embedding()
+    assert caught[0].filename == __file__
+    assert 'annotations={"vecraft.search_mode": None}' in str(caught[0].message)
+    assert not docs.search("feline")
+
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", VecraftWarning)
+        # The rollback restores what the import made, which is meant to rank by words.
+        docs.switch_embedding()
+        docs.alter(annotations={"vecraft.search_mode": None})
+        docs.switch_embedding()
+    assert docs.search("feline")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from . import _calls, evaluation
@@ -18,6 +18,7 @@ from .models import Collection
 __all__ = ["EmbeddingComparison"]
 
 POLL_SECONDS = 0.5
+_SEARCH_MODE = "vecraft.search_mode"
 
 
 @dataclass(frozen=True, repr=False)
@@ -55,7 +56,18 @@ def switch(present: Collection) -> Call[Collection]:
     if present.standby is None:
         message = f"collection {present.name} has no standby embedding: prepare one first"
         raise ConflictError(message, code="conflict")
-    return _calls._define("PATCH", present.name, {"embedding": present.raw["standby_embedding"]})
+    call = _calls._define("PATCH", present.name, {"embedding": present.raw["standby_embedding"]})
+    return replace(call, parse=lambda answer: _warn_of_unused_model(call.parse(answer)))
+
+
+def _warn_of_unused_model(switched: Collection) -> Collection:
+    by_words = switched.annotations.get(_SEARCH_MODE) == "text"
+    if by_words and switched.raw["embedding"]["provider"] != "hashing":
+        warn(
+            f"searches of {switched.name} still rank by words alone; to use the model, "
+            f'alter the collection with annotations={{"{_SEARCH_MODE}": None}}'
+        )
+    return switched
 
 
 def drop(name: str) -> Call[Collection]:
