@@ -57,6 +57,8 @@
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <compiler.modules>jdk.incubator.vector</compiler.modules>
     <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
+    <!-- The search for duplicate classes unpacks every library. So only the modules that no other module includes set a phase for it. -->
+    <duplicate.classes.phase>none</duplicate.classes.phase>
     <jvm.modules>--add-modules jdk.incubator.vector</jvm.modules>
     <jvm.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.quiet>
     <!-- JaCoCo and others may prepend to it; surefire needs it defined. -->
@@ -352,6 +354,15 @@
                     <requireMavenVersion><version>3.9.6</version></requireMavenVersion>
                     <dependencyConvergence/>
                     <requireUpperBoundDeps/>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>duplicate-classes</id>
+                <phase>${duplicate.classes.phase}</phase>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
                     <banDuplicateClasses>
                       <findAllDuplicates>true</findAllDuplicates>
                       <!-- Copies inside ratis-thirdparty-misc. -->
@@ -461,7 +472,6 @@
               <java>
                 <excludes><exclude>target/**</exclude></excludes>
                 <googleJavaFormat><version>${gjf.version}</version></googleJavaFormat>
-                <removeUnusedImports/>
               </java>
             </configuration>
             <executions>

@@ -12,6 +12,9 @@
   <artifactId>vecraft-history</artifactId>
   <name>Vecraft: histories</name>
   <description>For tests alone: clients that record what they are told by running servers, and checkers of such histories</description>
+  <properties>
+    <duplicate.classes.phase>validate</duplicate.classes.phase>
+  </properties>
   <dependencies>
     <!-- The messages of gRPC are the gateway's. -->
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId></dependency>

@@ -12,6 +12,9 @@
   <artifactId>vecraft-program</artifactId>
   <name>Vecraft: the program</name>
   <description>Has no code: it assembles target/dist, and tests the assembled server.</description>
+  <properties>
+    <duplicate.classes.phase>validate</duplicate.classes.phase>
+  </properties>
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-cli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>

@@ -14,6 +14,7 @@
   <description>Makes clusters and collections out of custom resources</description>
 
   <properties>
+    <duplicate.classes.phase>validate</duplicate.classes.phase>
     <!-- What needs a Kubernetes is run by ./vecraft test-kubernetes, or with the profile kubernetes. -->
     <tests.left.out>kubernetes</tests.left.out>
     <tests.wanted/>

@@ -12,6 +12,7 @@
   <artifactId>vecraft-langchain4j</artifactId>
   <name>Vecraft: the embedding store for LangChain4j</name>
   <properties>
+    <duplicate.classes.phase>validate</duplicate.classes.phase>
     <!-- Programs that use the store may be older than the server. -->
     <maven.compiler.release>17</maven.compiler.release>
     <!-- The tests start a server. -->
