@@ -119,13 +119,13 @@ class UpgradeTest {
                   .isEmpty();
               if (release.hasLowerLevel()) {
                 nextLevelWorks();
-                olderProcessCannotJoin(returning);
               } else {
                 try (Rest rest = newGateway()) {
                   textIsEmbedded(rest);
                   assertThat(levels(rest)).contains(FeatureLevels.LATE_VECTORS);
                 }
               }
+              olderProcessCannotJoin(returning);
               replicasAgree();
               answers.check("at today's feature level", gateways());
             });
@@ -273,8 +273,11 @@ class UpgradeTest {
   }
 
   private void olderProcessCannotJoin(String name) throws IOException {
-    // A journal node stops at the first raise in its log; the others get the present level.
-    int level = name.startsWith("journal") ? FeatureLevels.SPELLINGS : FeatureLevels.DOCUMENTS;
+    int level = FeatureLevels.LATE_VECTORS;
+    if (release.hasLowerLevel()) {
+      // A journal node stops at the first raise in its log; the others get the present level.
+      level = name.startsWith("journal") ? FeatureLevels.SPELLINGS : FeatureLevels.DOCUMENTS;
+    }
     install(Program.command(HEAP, release.dist()));
     assertThatThrownBy(() -> restart(name))
         .hasMessageStartingWith(name + " has ended")
