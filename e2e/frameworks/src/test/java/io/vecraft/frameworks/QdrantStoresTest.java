@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.ai.document.Document;
@@ -35,6 +36,7 @@ import org.springframework.ai.vectorstore.SearchRequest;
 import org.springframework.ai.vectorstore.qdrant.QdrantVectorStore;
 
 /** The published Qdrant stores of LangChain4j and Spring AI, unmodified, against a server. */
+@Tag("last_tier")
 class QdrantStoresTest {
   private static final String SHOES = "red shoes";
   private static final String COAT = "red coat";

@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The storage nodes of a cluster upload checkpoints, and those of its restore begin with them. */
+@Tag("last_tier")
+@Tag("etcd")
 class ArchivedCheckpointsTest {
   private static final String COLLECTION = "/v1/collections/a";
 

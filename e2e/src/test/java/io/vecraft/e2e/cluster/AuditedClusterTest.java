@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A running cluster gains its audit partition, which follows a journal node's replacement, outlives
  * a gateway that is killed, and is in a cluster that is restored from the archive.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class AuditedClusterTest {
   private static final String DOCS = "/v1/collections/docs";
 

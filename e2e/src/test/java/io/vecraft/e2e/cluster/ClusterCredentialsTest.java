@@ -11,10 +11,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, sessions and keys of one gateway hold at the next, also after that was killed. */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterCredentialsTest {
   private static final String ANA = "/v1/identities/ana";
   private static final String PASSWORD = "'password':'correct horse battery'";

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * All processes of a cluster are killed while clients write, all data is deleted, and a new cluster
  * is created from the archive. The clients retry throughout.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterDisasterTest {
   @TempDir Path directory;
 

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The data of a cluster is rewritten ten times while its clocks are moved on by two weeks. Journal,
  * checkpoints and archive stay within 1.3 times of what the settings promise.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterDiskUseTest {
   private static final double TOLERANCE = 1.3;
   private static final int RECORDS = 1_400;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dvecraft.faults.rounds=N} runs that many of faults chosen at random; {@code
  * -Dvecraft.seed=N} repeats the choices: round I of a run has those of seed N + I.
  */
+@Tag("ci_tier")
+@Tag("etcd")
 class ClusterFaultsTest {
   private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final String ROUNDS = "vecraft.faults.rounds";

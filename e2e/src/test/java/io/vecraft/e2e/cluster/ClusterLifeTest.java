@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * ClusterPlacementTest} and {@link ClusterSplitTest}. They share one cluster, because starting its
  * processes costs more than any of the scenarios.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterLifeTest {
   private static final String KEPT = "kept";
   private static final String PATH = "/v1/collections/" + KEPT;

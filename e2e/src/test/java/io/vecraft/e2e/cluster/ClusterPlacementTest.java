@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * named vectors keep their answers. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
  * {@code -Dvecraft.seed=N} repeats the choices.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterPlacementTest {
   private static final String COLLECTION = "docs";
   private static final int GRACE_S = 2;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Collections grow from one shard to eight under the history checker, while a process is killed at
  * each step of a split. A restore of the result agrees.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterSplitTest {
   private static final Duration PATIENCE = ClusterSetup.TIMEOUT;
 

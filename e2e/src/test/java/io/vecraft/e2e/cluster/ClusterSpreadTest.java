@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The steps are milliseconds apart, so the controller runs in short slices and is stopped
  * between them.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class ClusterSpreadTest {
   private static final Duration PATIENCE = ClusterSetup.TIMEOUT;
   private static final Duration SLICE = Duration.ofMillis(15);

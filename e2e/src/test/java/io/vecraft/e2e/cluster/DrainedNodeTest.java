@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * taken from it, its process ends, and no request fails. {@code -Dvecraft.seed=N} repeats the
  * choices.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class DrainedNodeTest {
   private static final String COLLECTION = "docs";
   private static final int REPLICAS = 2;

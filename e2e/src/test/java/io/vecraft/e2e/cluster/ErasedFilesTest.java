@@ -27,10 +27,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Erased contents leave the journal and the encrypted archive of a database that is idle. */
+@Tag("last_tier")
+@Tag("etcd")
 class ErasedFilesTest {
 
   private static final String DOCS = "/v1/collections/docs";

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The only storage node has a small disk. It refuses writes while its checkpoints still fit, a
  * larger node relieves it, and writes continue beyond the size of that disk.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class FullStorageNodeTest {
   private static final String DOCS = "/v1/collections/docs";
   private static final String SMALL = "storage-1";

@@ -11,10 +11,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The sixth storage node brings a third data partition, and no request fails because of it. */
+@Tag("last_tier")
+@Tag("etcd")
 class GrowingClusterTest {
   private static final String JOURNAL = "/v1/journal";
 

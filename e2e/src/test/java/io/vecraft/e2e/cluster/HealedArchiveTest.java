@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster loses objects of its archive that its journal no longer has. It heals the archive from
  * its storage nodes, a moved shard included, and a new cluster continues with that data.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class HealedArchiveTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String DOCS = "/v1/collections/docs";

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * journal that has been cut behind it. Where no small disk can be mounted, a limit in bytes stands
  * in for it.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class JournalChurnTest {
   private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int DISK_MIB = 40;

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster gets data nodes while clients read and write. One loses its disk, one is lost for good,
  * and one is drained. A partition that was placed by hand stays where it is.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class JournalDataNodesTest {
   private static final int BY_HAND = 4;
   private static final int NODES = 5;

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The directories of a storage node and of a journal node are replaced while they run. Both end; no
  * answer lacks records without saying so, and no write is acknowledged.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class LostDirectoriesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String DOCS = "/v1/collections/docs";

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  * archive, which several leaders have written to by then, has the same data, and so has a cluster
  * that is created from it. {@code -Dvecraft.seed=N} repeats the choices.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class LostJournalNodeTest {
 
   /** A collection with shards in partitions that were added. */

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * All storage nodes lose their disks after the beginning of the journal has been removed. They
  * rebuild the shards from the archive.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class LostStorageNodesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int DATA = 3;

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A partition of the journal goes to nodes of its own under clients that read and write, loses one
  * of them and what that knew, and comes back.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class PlacedPartitionTest {
   private static final int GRACE_S = 3;
   private static final int PARTITION = 3;

@@ -13,10 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of one process becomes a cluster, by its archive; its clients continue. */
+@Tag("last_tier")
+@Tag("etcd")
 class RestoredClusterTest {
   private static final String COLLECTION = "/v1/collections/a";
   private static final int RECORDS = 500;

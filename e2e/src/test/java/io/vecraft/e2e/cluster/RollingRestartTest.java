@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * promises hold. {@code -Dvecraft.faults.rounds=N} does it a tenth of that many times, {@code
  * -Dvecraft.seed=N} repeats the clients' choices.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class RollingRestartTest {
   private static final int PACE_MS = 500;
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tenants equal separate collections after their shard has moved and its node was killed. The same
  * cluster then has to answer {@linkplain LikeOneProcess like one process}.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class TenantClusterTest {
   private static final List<String> TENANTS = List.of("a", "b", "c");
   private static final String SHARED = "/v1/collections/shared";

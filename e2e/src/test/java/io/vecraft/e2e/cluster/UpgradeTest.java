@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  * refusals need an older release, and both orders: only one has a new query processor with old
  * storage nodes, and only the other has the opposite.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class UpgradeTest {
   private static final List<String> ORDER =
       List.of(

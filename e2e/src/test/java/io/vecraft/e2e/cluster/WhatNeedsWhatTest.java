@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * processes: what an operation does not need is killed, and it succeeds; what it needs is killed,
  * and its error says so.
  */
+@Tag("last_tier")
+@Tag("etcd")
 class WhatNeedsWhatTest {
   /** Of the codes that tell a client to ask again. */
   private static final Set<String> CLEAR =

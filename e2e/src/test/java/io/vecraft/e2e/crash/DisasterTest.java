@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A server is killed while clients write, its data directory is deleted, and the newest moment of
  * the archive is restored. The clients retry throughout.
  */
+@Tag("ci_tier")
 class DisasterTest {
   @TempDir Path directory;
   private final DisasterClients clients = new DisasterClients();

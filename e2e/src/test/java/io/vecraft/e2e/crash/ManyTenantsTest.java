@@ -37,10 +37,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole server with many tenants, and one that got the same requests for a single tenant. */
+@Tag("last_tier")
 class ManyTenantsTest {
   private static final int TENANTS = 100_000;
   private static final int REPEATS = 200;

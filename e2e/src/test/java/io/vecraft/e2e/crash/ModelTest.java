@@ -14,9 +14,11 @@ import io.vecraft.e2e.http.Rest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The model rejects what a server must not say; each case is one wrong answer. */
+@Tag("ci_tier")
 class ModelTest {
   private static final Key A = new Key("a", "one");
   private static final Key B = new Key("b", "two");

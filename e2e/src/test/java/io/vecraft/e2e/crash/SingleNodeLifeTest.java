@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * returns, and snapshots are made, in a random order. After every step the first default read
  * equals the model, and every acknowledged snapshot restores to the model of its moment.
  */
+@Tag("ci_tier")
 class SingleNodeLifeTest {
   private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final long SEED = Long.getLong("vecraft.seed", 1);

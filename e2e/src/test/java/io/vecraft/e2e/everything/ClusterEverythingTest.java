@@ -3,11 +3,14 @@ package io.vecraft.e2e.everything;
 import io.vecraft.e2e.everything.server.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test of everything on a cluster of processes. */
+@Tag("ci_tier")
+@Tag("etcd")
 class ClusterEverythingTest {
   private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
 

@@ -10,11 +10,14 @@ import io.vecraft.e2e.everything.server.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The erasures of the test of everything alone, on a database without a past. */
+@Tag("last_tier")
+@Tag("etcd")
 class ErasingTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Who is told of a conflict has seen the data: a later read of the session must not show what was
  * before. So the answer brings a token, though it is an error.
  */
+@Tag("ci_tier")
 class ConflictInSessionTest {
   @TempDir Path directory;
   private final PausingGate gate = new PausingGate(1, 0);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * (not its interleavings).
  */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("ci_tier")
 class RecordedHistoriesTest {
   private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
   private static final int RUNS = 2 + SCALE;

@@ -18,10 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A request can be followed through the processes that worked for it, under the client's trace. */
+@Tag("last_tier")
+@Tag("etcd")
 final class ClusterTracingTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String CLIENT_SPAN = "00f067aa0ba902b7";
