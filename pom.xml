@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>e2e/hooks</module>
     <module>journal/common</module>
     <module>journal/clock</module>
     <module>journal/catalog</module>
@@ -59,8 +60,10 @@
     <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
     <!-- The search for duplicate classes unpacks every library. So only the modules that no other module includes set a phase for it. -->
     <duplicate.classes.phase>none</duplicate.classes.phase>
-    <jvm.modules>--add-modules jdk.incubator.vector</jvm.modules>
-    <jvm.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.quiet>
+    <!-- The options of every JVM that runs tests. An IDE reads them here, and e2e/run from a file that e2e/hooks writes. -->
+    <test.options>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -ea -Xmx2g -XX:+EnableDynamicAgentLoading</test.options>
+    <!-- Maven runs the first tier. -->
+    <excludedGroups>ci_tier,last_tier,soak,kubernetes</excludedGroups>
     <!-- JaCoCo and others may prepend to it; surefire needs it defined. -->
     <argLine/>
 
@@ -318,7 +321,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${jvm.modules} ${jvm.quiet} -ea -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>@{argLine} ${test.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
           <systemPropertyVariables>
@@ -331,6 +334,45 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>hooks</id>
+      <activation>
+        <property><name>!maven.test.skip</name></property>
+        <file><exists>src/test/java</exists></file>
+      </activation>
+      <dependencies>
+        <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-hooks</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+    <!-- A class that -Dtest= names runs with the tests of all tiers, in whichever module has it. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <excludedGroups/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>find-tests</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${project.basedir}/e2e/hooks/find-tests</executable>
+                  <arguments><argument>${test}</argument></arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The checks take three times as long as the compiler, so the launcher's build, which has no tests, leaves them out. -->
     <profile>
       <id>checks</id>

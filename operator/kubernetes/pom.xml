@@ -15,9 +15,6 @@
 
   <properties>
     <duplicate.classes.phase>validate</duplicate.classes.phase>
-    <!-- What needs a Kubernetes is run by ./vecraft test-kubernetes, or with the profile kubernetes. -->
-    <tests.left.out>kubernetes</tests.left.out>
-    <tests.wanted/>
   </properties>
 
   <dependencies>
@@ -49,15 +46,6 @@
   <build>
     <finalName>vecraft-operator</finalName>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <runOrder>alphabetical</runOrder>
-          <groups>${tests.wanted}</groups>
-          <excludedGroups>${tests.left.out}</excludedGroups>
-        </configuration>
-      </plugin>
       <!-- target/dist/lib holds the program and all that it needs; the jar's manifest names the rest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -95,14 +83,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>kubernetes</id>
-      <properties>
-        <tests.left.out/>
-        <tests.wanted>kubernetes</tests.wanted>
-      </properties>
-    </profile>
-  </profiles>
 </project>

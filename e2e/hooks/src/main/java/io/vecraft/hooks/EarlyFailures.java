@@ -1,3 +1,5 @@
+package io.vecraft.hooks;
+
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;

@@ -1,3 +1,5 @@
+package io.vecraft.hooks;
+
 import java.util.List;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;

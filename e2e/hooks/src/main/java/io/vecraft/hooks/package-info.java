@@ -1,0 +1,5 @@
+/** What JUnit loads in every run of tests, whether Maven, an IDE or {@code e2e/run} starts it. */
+@NullMarked
+package io.vecraft.hooks;
+
+import org.jspecify.annotations.NullMarked;
