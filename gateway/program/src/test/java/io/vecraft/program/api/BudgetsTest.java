@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.management.ThreadMXBean;
+import io.netty.util.ResourceLeakDetector;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.storage.shard.task.TaskRunner;
 import java.io.IOException;
@@ -46,6 +47,8 @@ class BudgetsTest {
 
   @BeforeAll
   static void start() throws IOException {
+    // The stack trace that is recorded for every buffer would count as a cost of the request.
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.SIMPLE);
     server = new PassageServer(directory, Map.of(EngineLimit.CACHE_BYTES, 0L));
     http = new RawHttp(server.port());
     server.ok("PUT", "plain", "{'dimension':4,'text_fields':{'text':{}},'schema':{'n':'integer'}}");
