@@ -54,8 +54,9 @@ class ClockSamplerTest {
         .isEqualTo(Long.MAX_VALUE);
     long began = System.nanoTime();
     var sampler = ClockSampler.start(clock, Duration.ofMillis(5));
-    for (int rounds = 3; rounds <= 30; rounds += 9) {
-      int enough = rounds;
+    for (int check = 0; check < 4; check++) {
+      // Of the next rounds one may fail, and the last may not have ended.
+      int enough = idle.rounds.get() + 3;
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> idle.rounds.get() > enough);
       long now = System.nanoTime();
       long newest = now - clock.samples().ageNanos(IdleClock.STAMP, now);
@@ -74,8 +75,8 @@ class ClockSamplerTest {
     var clock = new SamplingClock(idle);
     // A lower bound, which holds on a slow machine too.
     Duration pause = Duration.ofMillis(20);
-    var sampler = ClockSampler.start(clock, pause);
     long began = System.nanoTime();
+    var sampler = ClockSampler.start(clock, pause);
     Awaitility.await().until(() -> idle.rounds.get() > 10);
     assertThat(System.nanoTime() - began).isGreaterThan(4 * 10 * pause.toNanos());
     sampler.close();
