@@ -1,4 +1,4 @@
-# The first tier also runs on ARM. Both halves of --all and a soak run at night or on command.
+# The first tier also runs on ARM. The shards of --all and a soak run at night or on command.
 name: test
 
 on:
@@ -45,14 +45,16 @@ jobs:
       matrix:
         tier: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["--all local", "--all kubernetes", "--soak 120"]' || '["--ci"]') }}
+          && '["--all --shard 1/8", "--all --shard 2/8", "--all --shard 3/8", "--all --shard 4/8",
+          "--all --shard 5/8", "--all --shard 6/8", "--all --shard 7/8", "--all --shard 8/8", "--soak 120"]'
+          || '["--shard 1/3", "--shard 2/3", "--shard 3/3"]') }}
     steps:
       # The tests of upgrades build earlier releases from the history.
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
-      # The newest PostgreSQL and MinIO come from conda-forge.
+      # The newest PostgreSQL comes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
       # Root cuts networks, fills disks and makes a Debian without Java.
@@ -60,7 +62,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: suites of ${{ matrix.tier }}
+          name: suites of job ${{ strategy.job-index }}
           path: target/suites
 
   macos:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import functools
 import shutil
 import subprocess
@@ -21,10 +22,14 @@ def installed() -> Path:
     wanted = (MODULE / "package-lock.json").read_bytes()
     stamp = packages / ".installed"
     TOOLS.mkdir(parents=True, exist_ok=True)
-    for name in ("package.json", "package-lock.json", "eslint.config.js"):
-        shutil.copy(MODULE / name, TOOLS)
-    if not stamp.exists() or stamp.read_bytes() != wanted:
-        command = ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"]
-        subprocess.run(command, cwd=TOOLS, check=True)
-        stamp.write_bytes(wanted)
+    # Several units of the console's tests may start at once.
+    with (TOOLS / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        for name in ("package.json", "package-lock.json", "eslint.config.js"):
+            # Another unit may be reading the file, so it is replaced in one step.
+            Path(shutil.copy(MODULE / name, TOOLS / "copy")).replace(TOOLS / name)
+        if not stamp.exists() or stamp.read_bytes() != wanted:
+            quiet = ["--no-audit", "--no-fund", "--loglevel=error"]
+            subprocess.run(["npm", "ci", "--ignore-scripts", *quiet], cwd=TOOLS, check=True)
+            stamp.write_bytes(wanted)
     return packages

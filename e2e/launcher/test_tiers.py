@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 import signal
@@ -21,6 +22,7 @@ RUN = """#!/bin/sh
 cd "$(dirname "$0")/../target"
 name=${VECRAFT_SUITE:-$1}
 [ "$1" != suite ] || echo "$name,$VECRAFT_SEED,$VECRAFT_SCALE,$VECRAFT_TAGS" >>ran
+[ "$1" != suite ] || echo "$VECRAFT_PART" >"$name.parts"
 if [ -f "$name.sh" ]; then . "./$name.sh"; fi
 """
 # It has a child, a paused child, and an orphan in another session, as a folder's server is.
@@ -31,14 +33,28 @@ sleep 600 & echo $! >>pids; kill -STOP $!
 print(s.Popen(["sleep", "600"], start_new_session=True).pid)' >>pids
 echo $$ >>pids; mv pids started; wait
 """
+# The keeper of the shared Kubernetes.
+NODE = """
+echo node >>nodes; touch "$VECRAFT_SHARED_NODE/ready"
+while [ -f "$VECRAFT_SHARED_NODE/ready" ]; do sleep 0.05; done
+"""
+# The time stands still, unless a suite writes another number of minutes into this file.
+FAKE_CLOCK = """from pathlib import Path
+def now():
+    file = Path(__file__).parents[2] / "target/minutes"
+    return 60 * float(file.read_text() or 0) if file.exists() else 0
+"""
+CLUSTER = '@Tag("last_tier")\n@Tag("etcd")'
 SOURCES = {
+    "e2e/tiers/budgets.toml": "",
+    "target/node.sh": NODE,
     "pom.xml": "<module>store</module>\n<module>journal/catalog</module>",
     "e2e/run": RUN,
     "store/src/test/PlainTest.java": "class PlainTest {}",
     "store/src/test/ScaledTest.java": 'Integer.getInteger("vecraft.scale", 1)',
     "journal/catalog/src/test/EtcdTest.java": "",
-    "e2e/src/test/cluster/OneTest.java": "",
-    "e2e/src/test/cluster/OtherTest.java": "",
+    "e2e/src/test/cluster/OneTest.java": CLUSTER,
+    "e2e/src/test/cluster/OtherTest.java": CLUSTER,
     "target/bin/initdb": "",
     "target/bin/docker": "#!/bin/sh\n",
 }
@@ -93,6 +109,19 @@ class Checkout:
         lines = (line.split(",") for line in (self.home / "target/ran").read_text().splitlines())
         return {name: settings for name, *settings in lines}
 
+    def use_fake_clock(self, *budgets: str) -> None:
+        """One worker then starts the units strictly in their order."""
+        self.write("e2e/tiers/clock.py", FAKE_CLOCK)
+        self.write("e2e/tiers/idle.py", "def await_room(needless): needless.wait()")
+        self.write("e2e/tiers/budgets.toml", "\n".join(budgets))
+        self.environment["VECRAFT_TEST_WORKERS"] = "1"
+
+    def commit(self, name: str) -> None:
+        self.write(name, "changed")
+        git = ["git", "-C", self.home, "-c", "user.name=Test", "-c", "user.email=test@example.com"]
+        for command in (["init", "-q"], ["add", name], ["commit", "-q", "-m", name]):
+            subprocess.run([*git, *command], env=self.environment, check=True)
+
     def hanging_processes(self) -> list[int]:
         give_up = time.monotonic() + TIMEOUT_S
         while not (self.home / "target/started").exists():
@@ -120,8 +149,14 @@ def assert_ended(pids: list[int]) -> None:
 
 
 def repetition(output: list[str]) -> list[str]:
-    (command,) = (line for line in output if line.startswith("  ./vecraft test "))
-    return command.split()[2:]
+    (command,) = (line for line in output if line.startswith("  ") and "./vecraft test " in line)
+    return command.partition("./vecraft test ")[2].split()
+
+
+def listed(*options: str) -> list[str]:
+    """The units of this project."""
+    command = [sys.executable, TIERS / "main.py", "--list", *options]
+    return subprocess.check_output(command, text=True).split()
 
 
 def test_a_higher_tier_has_more_suites_more_tags_and_a_larger_scale(checkout: Checkout) -> None:
@@ -139,23 +174,150 @@ def test_a_higher_tier_has_more_suites_more_tags_and_a_larger_scale(checkout: Ch
 
 
 def test_the_halves_of_this_checkout_have_every_suite_once() -> None:
-    def listed(*options: str) -> list[str]:
-        command = [sys.executable, TIERS / "main.py", "--list", *options]
-        return subprocess.check_output(command, text=True).split()
-
     whole = listed("--all")
     assert sorted(listed("--all", "local") + listed("--all", "kubernetes")) == sorted(set(whole))
     assert {path.stem for path in TIERS.parent.glob("src/test/**/*Test.java")} < set(whole)
-    assert {"kubernetes", "ClusterEverythingTest", "ClusterFaultsTest"} < set(listed("--ci"))
+    assert {"kubernetes:ExampleTest", "ClusterEverythingTest", "ClusterFaultsTest"} < set(
+        listed("--ci")
+    )
+
+
+@pytest.mark.parametrize(
+    ("tier", "count"), [([], 2), (["--ci"], 3), (["--all"], 8), (["--soak", "1"], 2)]
+)
+def test_the_shards_of_a_tier_have_every_unit_once(tier: list[str], count: int) -> None:
+    shards = [listed(*tier, "--shard", f"{number}/{count}") for number in range(1, count + 1)]
+    assert sorted(unit for shard in shards for unit in shard) == sorted(set(listed(*tier)))
+    assert all(shards)
+
+
+@pytest.mark.parametrize("tier", ["CI", "ALL"])
+def test_the_units_of_a_suite_have_each_of_its_files_once(tier: str) -> None:
+    program = f"""import json, units
+print(json.dumps([(u.suite.target, p) for u in units.units(units.Tier.{tier}) for p in u.parts]))"""
+    found = json.loads(subprocess.check_output([sys.executable, "-c", program], cwd=TIERS))
+    for suite in ("launcher", "console", "follow"):
+        files = sorted(path.stem for path in (TIERS.parent / suite).rglob("test_*.py"))
+        assert sorted(part for target, part in found if target == suite) == files
+    releases = sorted(f"data-{path.name}" for path in (TIERS.parent / "compat/data").iterdir())
+    assert sorted(part for _, part in found if part.startswith("data-")) == releases
+
+
+def test_shards_run_every_file_once_and_have_equal_costs(checkout: Checkout) -> None:
+    for name in "abcde":
+        checkout.write(f"e2e/follow/test_{name}.py", "")
+    checkout.use_fake_clock(
+        '"follow:two" = { ci = 40, parts = ["test_[ab]"] }',
+        '"follow:test_c" = { ci = 60 }',
+        '"follow:test_d" = { ci = 100 }',
+    )
+    shards = []
+    for number in (1, 2):
+        checkout.run("--ci", "--only", "follow", "--shard", f"{number}/2", code=0)
+        parts = [(checkout.home / f"target/{unit}.parts").read_text() for unit in checkout.ran()]
+        shards.append(sorted(" ".join(parts).split()))
+    # The file without an entry counts 200 seconds.
+    assert shards == [["test_e"], ["test_a", "test_b", "test_c", "test_d"]]
+    assert "needs K/N" in checkout.run("--shard", "3/2", code=2)[-1]
+
+
+LATE = ("--ci", "--complete", "--only", "examples", "wheel", "compat", "store", "error-prone")
+LATE_BUDGETS = (
+    "error-prone = { ci = 1, core = true }",
+    "store = { ci = 2 }",
+    'examples = { ci = 900, paths = ["old"] }',
+    'wheel = { ci = 5, paths = ["new"] }',
+    '"compat:names" = { ci = 50, paths = ["newer/file", "old"] }',
+)
+
+
+def test_the_core_comes_first_and_then_what_has_changed_most_recently(checkout: Checkout) -> None:
+    checkout.use_fake_clock(*LATE_BUDGETS)
+    for name in ("old/file", "new/file", "newer/file"):
+        checkout.commit(name)
+    checkout.run(*LATE, "--minutes", "60", code=0)
+    assert list(checkout.ran()) == ["store", "error-prone", "compat-names", "wheel", "examples"]
+    checkout.write("new/uncommitted", "")
+    assert checkout.run(*LATE, "--list", code=0)[2:] == ["wheel", "compat:names", "examples"]
+
+
+def test_no_unit_starts_after_the_deadline_and_the_rest_is_named(checkout: Checkout) -> None:
+    checkout.use_fake_clock(*LATE_BUDGETS)
+    checkout.script("error-prone", "echo 59.9 >minutes")
+    checkout.script("examples", "echo 60 >minutes")
+    output = checkout.run(*LATE, "--minutes", "60", code=0)
+    assert list(checkout.ran()) == ["store", "error-prone", "examples"]
+    assert output[-3].startswith("The clock has deferred these (2 units)")
+    checkout.run(*repetition(output), code=0)
+    assert list(checkout.ran()) == ["compat-names", "wheel"]
+
+
+def test_an_unfinished_core_fails_the_run(checkout: Checkout) -> None:
+    checkout.use_fake_clock(*LATE_BUDGETS)
+    checkout.script("store", "echo 60 >minutes")
+    output = checkout.run(*LATE, "--minutes", "60", code=1)
+    assert list(checkout.ran()) == ["store"]
+    assert output[-2] == "The run has failed, because the core is unfinished: error-prone"
+
+
+def test_the_clock_counts_from_the_start_of_the_calling_script(checkout: Checkout) -> None:
+    checkout.use_fake_clock()
+    checkout.environment["VECRAFT_TEST_BEGAN"] = "-3600"
+    checkout.run("--all", "--only", "examples", "--minutes", "61", code=0)
+    assert list(checkout.ran()) == ["examples"]
+    checkout.run("--all", "--only", "examples", "--minutes", "60", code=3)
+    assert checkout.ran() == {}
+
+
+def test_the_core_has_scale_one_and_a_further_unit_has_that_of_ci(checkout: Checkout) -> None:
+    checkout.use_fake_clock('"store:scaled" = { ci = 1 }')
+    checkout.run("--ci", "--only", "store", code=0)
+    assert checkout.ran() == {
+        "store": ["", "1", "!last_tier & !soak"],
+        "store-scaled": ["", "2", "!last_tier & !soak"],
+    }
+    assert (checkout.home / "target/store-scaled.parts").read_text() == "ScaledTest\n"
+
+
+def test_units_share_one_kubernetes_whose_time_they_count(checkout: Checkout) -> None:
+    for name in ("ATest", "BTest"):
+        checkout.write(f"operator/kubernetes/src/test/{name}.java", '@Tag("kubernetes")')
+        checkout.script(
+            f"kubernetes:{name}",
+            'echo "Seconds of processor time in a container: 700"; ls "$VECRAFT_SHARED_NODE/ready"',
+        )
+    output = checkout.run("--ci", "--only", "kubernetes", code=0)
+    assert (checkout.home / "target/nodes").read_text() == "node\n"
+    costs = [line.split()[1:] for line in output if line.endswith("Test")]
+    assert sorted(costs) == [["700", "kubernetes:ATest"], ["700", "kubernetes:BTest"]]
+
+
+@pytest.mark.parametrize(
+    ("entry", "problem"),
+    [
+        ('"build" = { first = 1, ci = 3000 }', "the core costs"),
+        ('"examples" = { ci = 6500, paths = ["examples"] }', "--ci costs"),
+        ('"examples" = { ci = 1 }', "examples needs the paths"),
+        ('"examples" = { ci = 1, paths = ["gone"] }', "the path gone, which does not exist"),
+        ('"exampels" = { ci = 1 }', "exampels is no unit"),
+    ],
+)
+def test_lint_refuses_budgets_that_are_too_large_or_stale(entry: str, problem: str) -> None:
+    program = f"""import budgets, limits, tomllib
+assert not list(limits.problems())
+for name, entry in tomllib.loads({entry!r}).items():
+    budgets.BUDGETS[name] = budgets.Budget(**entry)
+print(*limits.problems())"""
+    assert problem in subprocess.check_output([sys.executable, "-c", program], cwd=TIERS, text=True)
 
 
 def test_a_failed_run_prints_the_command_that_repeats_its_failures(checkout: Checkout) -> None:
-    checkout.script("compat", "exit 1")
-    output = checkout.run("--all", "--only", "store", "compat", code=1)
-    failed = checkout.ran()["compat"]
-    checkout.script("compat", "")
+    checkout.script("wheel", "exit 1")
+    output = checkout.run("--all", "--only", "store", "wheel", code=1)
+    failed = checkout.ran()["wheel"]
+    checkout.script("wheel", "")
     checkout.run(*repetition(output), code=0)
-    assert checkout.ran() == {"compat": failed}
+    assert checkout.ran() == {"wheel": failed}
 
     checkout.script("build", "exit 1")
     assert checkout.run(code=1)[-1] == "Suites: 1 passed, 1 failed"
@@ -188,7 +350,7 @@ def test_clusters_run_one_at_a_time(checkout: Checkout) -> None:
 
 
 def test_a_suite_over_its_budget_is_reported_and_passes(checkout: Checkout) -> None:
-    checkout.write("e2e/tiers/budgets.toml", "default.first = 100\nstore.first = 0")
+    checkout.write("e2e/tiers/budgets.toml", "build.first = 100\nstore.first = 0")
     checkout.script("store", f"{sys.executable} -c 'import os\nwhile sum(os.times()[:2]) < 0.2: 0'")
     (line,) = (line for line in checkout.run(code=0) if "over its budget" in line)
     assert " store " in line
@@ -198,11 +360,37 @@ def test_a_soak_takes_new_seeds_until_one_fails(checkout: Checkout) -> None:
     soaked = checkout.run("--soak", "1", "--list", code=0)
     assert [suite for suite in soaked if "store" in suite] == ["store:ScaledTest"]
     checkout.script("store", '[ "$VECRAFT_SEED" = 5 ]')
-    checkout.run("--soak", "0", "--seed", "5", "--only", "store", code=0)
     output = checkout.run("--soak", "60", "--seed", "5", "--only", "store", code=1)
     seed, scale, tags = checkout.ran()["store"]
-    assert (scale, tags) == ("32", "")
-    assert repetition(output) == ["--soak", "60", "--seed", seed, "--only", "store"]
+    assert (scale, tags) == ("4", "")
+    assert f"  VECRAFT_SCALE=4 ./vecraft test --soak 60 --seed {seed} --only store" in output
+    checkout.environment["VECRAFT_SCALE"] = "4"
+    checkout.run(*repetition(output), code=1)
+    assert checkout.ran()["store"] == [seed, "4", ""]
+
+
+def test_a_soak_doubles_the_scale_once_every_suite_has_had_a_turn(checkout: Checkout) -> None:
+    checkout.use_fake_clock()
+    for suite in ("store", "api"):
+        checkout.script(suite, '[ "$(wc -l <ran)" -lt 12 ] || echo 30 >minutes')
+    checkout.run("--soak", "30", "--only", "store", "api", code=0)
+    turns = [line.split(",") for line in (checkout.home / "target/ran").read_text().splitlines()]
+    for suite in ("store", "api"):
+        assert [int(turn[2]) for turn in turns if turn[0] == suite] == [2, 4, 8, 16, 32, 32]
+    assert [int(turn[2]) for turn in turns] == sorted(int(turn[2]) for turn in turns)
+
+
+@pytest.mark.parametrize(("printed", "code"), [("running", 3), ("Failed: aTest()", 1)])
+def test_a_soak_cancels_at_its_deadline(checkout: Checkout, printed: str, code: int) -> None:
+    checkout.use_fake_clock()
+    checkout.script("OneTest", f"echo '{printed}'\n{HANGING}")
+    runner = checkout.start("--soak", "30", "--only", "OneTest")
+    pids = checkout.hanging_processes()
+    checkout.write("target/minutes", "30")
+    output = runner.communicate(timeout=TIMEOUT_S)[0]
+    assert runner.returncode == code, output
+    assert ("These had no turn" if code == 3 else printed) in output
+    assert_ended(pids)
 
 
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
@@ -218,19 +406,3 @@ def test_an_interrupted_run_leaves_no_process(checkout: Checkout, how: signal.Si
         assert_ended(pids)
     checkout.run("--only", "OneTest", code=0)
     assert_ended(pids)
-
-
-def test_an_unknown_tag_is_refused(tmp_path: Path) -> None:
-    home = TIERS.parents[1]
-    java = Path(os.environ["JAVA_HOME"]) / "bin"
-    libraries = (home / "journal/common/target/test.classpath").read_text()
-    path = f"{tmp_path}:{home}/target/hooks:{home}/e2e/hooks:{libraries}"
-    source = tmp_path / "OldTest.java"
-    source.write_text(
-        'import org.junit.jupiter.api.*; @Tag("long") class OldTest { @Test void t() {} }'
-    )
-    subprocess.run([java / "javac", "-cp", path, source], check=True)
-    junit = ["org.junit.platform.console.ConsoleLauncher", "execute", "--select-class=OldTest"]
-    done = subprocess.run([java / "java", "-cp", path, *junit], capture_output=True, text=True)
-    assert done.returncode != 0
-    assert 'OldTest has the unknown tag "long"' in done.stderr

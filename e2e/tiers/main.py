@@ -8,19 +8,23 @@ import fcntl
 import math
 import os
 import random
+import re
 import shutil
 import signal
 import sys
-import time
+from collections.abc import Sequence
 from typing import IO
 
+import clock
 import scratch
-from budgets import budget_s
 from needs import Need
+from order import in_order, shard
 from report import report
 from runner import LOGS, Result, Runner
+from schedule import Schedule
 from soak import soak, soaked
-from suites import HALVES, LINT, TAGGED_ETCD, WORK, Suite, Tier, named, suites
+from suites import HALVES, LINT, TAGGED_ETCD, WORK, Tier
+from units import Unit, named, units
 
 MAX_WORKERS = 4
 CLUSTERS_WORTH_A_CACHE = 8
@@ -34,8 +38,20 @@ class Ending(enum.IntEnum):
     PASSED = 0
     FAILED = 1
     INCOMPLETE = 3
-    """Nothing has failed, but --all or --soak has left tests out."""
+    """Nothing has failed, but --all or --soak has left tests out or had no time for them."""
     INTERRUPTED = 130
+
+
+def minutes(text: str) -> float:
+    if not re.fullmatch(r"\d+(\.\d+)?", text):
+        raise argparse.ArgumentTypeError(f"needs a number of minutes, 0 or more, not {text}")
+    return float(text)
+
+
+def shard_of(text: str) -> tuple[int, int]:
+    if not (found := re.fullmatch(r"(\d+)/(\d+)", text)) or not 0 < int(found[1]) <= int(found[2]):
+        raise argparse.ArgumentTypeError(f"needs K/N with K from 1 to N, such as 2/3, not {text}")
+    return int(found[1]), int(found[2])
 
 
 def parse() -> argparse.Namespace:
@@ -54,43 +70,49 @@ def parse() -> argparse.Namespace:
         "--all", nargs="*", choices=HALVES, help="every scenario once, or those of one half"
     )
     tier.add_argument(
-        "--soak", type=float, metavar="MINUTES", help="new seeds, full sizes and real timers"
+        "--soak", type=minutes, metavar="MINUTES", help="new seeds, full sizes and real timers"
+    )
+    parser.add_argument(
+        "--minutes", type=minutes, metavar="N", help="starts no further unit after this time"
+    )
+    parser.add_argument(
+        "--shard", type=shard_of, metavar="K/N", help="runs the Kth of N parts of equal cost"
     )
     parser.add_argument("--seed", type=int, help="repeats the seed of an earlier run")
     # Every run is fresh, but scripts may still ask for it.
     parser.add_argument("--fresh", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument("--complete", action="store_true", help="fails if anything is left out")
     parser.add_argument(
-        "--only", nargs="+", metavar="SUITE", help="runs these suites, or SUITE:CLASS"
+        "--only", nargs="+", metavar="NAME", help="runs these units or suites, or SUITE:CLASS"
     )
-    parser.add_argument("--list", action="store_true", help="prints the suites, and runs nothing")
+    parser.add_argument("--list", action="store_true", help="prints the units, and runs nothing")
     options, maven = parser.parse_known_args()
     if wrong := [option for option in maven if not option.startswith(("-D", "-P"))]:
         parser.error(f"unknown option {wrong[0]}")
     options.maven = maven
     if options.soak is not None:
-        if not 0 <= options.soak < math.inf:
-            parser.error("--soak needs a number of minutes, 0 or more")
+        if options.minutes is not None:
+            parser.error("--soak has its own minutes, so it does not take --minutes")
         options.tier = Tier.SOAK
     elif options.all is not None:
         options.tier = Tier.ALL
     else:
         options.tier = Tier.CI if options.ci else Tier.FIRST
     if wrong := [name for name in options.only or [] if not named(name, options.tier)]:
-        parser.error(f"there is no suite {wrong[0]}; --all --list prints the suites")
+        parser.error(f"there is no suite {wrong[0]}; --all --list prints the names")
     if options.seed is None and options.tier >= Tier.ALL:
         options.seed = random.randrange(2, 10**12)
     return options
 
 
-def choose(options: argparse.Namespace) -> list[Suite]:
-    """The longest suites come first, so that none of them runs alone at the end."""
+def choose(options: argparse.Namespace) -> list[Unit]:
     if options.only:
-        return list(dict.fromkeys(s for name in options.only for s in named(name, options.tier)))
-    if options.tier is Tier.SOAK:
-        return soaked()
-    chosen = [suite for suite in suites(options.tier) if suite.half in (options.all or HALVES)]
-    return sorted(chosen, key=lambda s: [-budget_s(s.name, t) for t in (options.tier, Tier.CI)])
+        chosen = list(dict.fromkeys(u for name in options.only for u in named(name, options.tier)))
+    elif options.tier is Tier.SOAK:
+        chosen = soaked()
+    else:
+        chosen = [u for u in units(options.tier) if u.suite.half in (options.all or HALVES)]
+    return in_order(shard(chosen, *options.shard) if options.shard else chosen)
 
 
 def lock_checkout() -> IO[str]:
@@ -105,62 +127,102 @@ def lock_checkout() -> IO[str]:
     return lock
 
 
-def without(missing: set[Need], chosen: list[Suite]) -> tuple[list[Suite], list[str]]:
-    """Returns the suites that can run, and a line for each need that is not met."""
+def without(missing: set[Need], chosen: list[Unit]) -> tuple[list[Unit], list[str]]:
+    """Returns the units that can run, and a line for each need that is not met."""
     left_out = []
     for need in sorted(missing, key=lambda need: need.name):
-        if names := [suite.name for suite in chosen if need in suite.needs]:
+        if names := dict.fromkeys(u.suite.target for u in chosen if need in u.suite.needs):
             left_out.append(f"{', '.join(names)}: {need.value}")
-    return [suite for suite in chosen if missing.isdisjoint(suite.needs)], left_out
+    return [unit for unit in chosen if missing.isdisjoint(unit.suite.needs)], left_out
 
 
-def missing_needs(chosen: list[Suite], tier: Tier) -> set[Need]:
-    needs = {need for suite in chosen for need in suite.needs}
-    if tier > Tier.FIRST and any(suite.target in TAGGED_ETCD for suite in chosen):
+def missing_needs(chosen: list[Unit]) -> set[Need]:
+    needs = {need for unit in chosen for need in unit.suite.needs}
+    if any(unit.tier > Tier.FIRST and unit.suite.target in TAGGED_ETCD for unit in chosen):
+        needs.add(Need.ETCD)
+    # The image records what the roles of a cluster load only if there is an etcd.
+    if Need.ENGINE in needs:
         needs.add(Need.ETCD)
     return {need for need in needs if not need.is_met()}
 
 
-def prepare(runner: Runner, chosen: list[Suite], maven: list[str]) -> bool:
+def prepare(runner: Runner, chosen: list[Unit], maven: list[str]) -> bool:
     """Builds, and installs the Python environment meanwhile. Returns whether all succeeded."""
-    needs = {need for suite in chosen for need in suite.needs}
+    needs = [need for unit in chosen for need in unit.suite.needs]
     build = ["build", *maven, *["-Pimage"] * (Need.ENGINE in needs)]
     build += WITHOUT_CHECKS * (runner.tier in (Tier.FIRST, Tier.SOAK))
-    python = ["python-environment", *["packages"] * all(s.tier is Tier.FIRST for s in chosen)]
+    small = all(unit.suite.tier is Tier.FIRST for unit in chosen)
+    python = ["python-environment", *["packages"] * small]
     steps: list[Result] = []
 
     def with_java() -> None:
         steps.append(built := runner.run("build", build))
-        if built.passed and sum(Need.ETCD in s.needs for s in chosen) >= CLUSTERS_WORTH_A_CACHE:
+        if built.passed and needs.count(Need.ETCD) >= CLUSTERS_WORTH_A_CACHE:
             steps.append(runner.run("roles", ["roles"]))
 
     def with_python() -> None:
         steps.append(runner.run(python[0], python))
         # The linters need no build, which leaves a part of the machine idle.
-        if LINT in chosen:
-            runner.run_suite(LINT, None)
+        for unit in chosen:
+            if unit.suite == LINT:
+                runner.run_unit(unit, None)
 
     runner.run_together([with_java, with_python])
     return all(step.passed for step in steps)
 
 
-def to_repeat(options: argparse.Namespace, chosen: list[Suite], runner: Runner) -> list[str]:
-    """Returns a command that runs the suites which have failed or have not run, if any."""
-    passed = {result.name for result in runner.results if result.passed}
-    names, seed = [suite.name for suite in chosen if suite.name not in passed], options.seed
+def execute(
+    options: argparse.Namespace, chosen: list[Unit], runner: Runner, began: float
+) -> list[Unit]:
+    """Returns the units for which the time did not suffice."""
+    if not chosen or not prepare(runner, chosen, options.maven):
+        return []
+    if options.tier is Tier.SOAK:
+        soak(runner, chosen, options.soak)
+        had_a_turn = {result.name for result in runner.results}
+        return [unit for unit in chosen if unit.name not in had_a_turn]
+    deadline = math.inf if options.minutes is None else began + 60 * options.minutes
+    workers = int(os.environ.get("VECRAFT_TEST_WORKERS", min(os.cpu_count() or 1, MAX_WORKERS)))
+    late = Schedule(runner, [unit for unit in chosen if unit.suite != LINT], deadline).run(workers)
+    return [] if runner.stopped else late
+
+
+def command(options: argparse.Namespace, names: Sequence[str], seed: int | None) -> str:
+    """The command that runs some units as this run would."""
     tier = {Tier.CI: ["--ci"], Tier.ALL: ["--all"]}.get(options.tier, [])
     if options.tier is Tier.SOAK:
         tier = ["--soak", f"{options.soak:g}"]
-        for result in runner.results:
-            if not result.passed and result.seed is not None:
-                names, seed = [result.name], result.seed
     seeded = ["--seed", str(seed)] * (seed is not None)
-    return ["./vecraft test", *options.maven, *tier, *seeded, "--only", *names] if names else []
+    return " ".join(["./vecraft test", *options.maven, *tier, *seeded, "--only", *names])
 
 
-def run(options: argparse.Namespace, chosen: list[Suite], lock: IO[str]) -> Ending:
-    began = time.monotonic()
-    missing = missing_needs(chosen, options.tier)
+def to_repeat(options: argparse.Namespace, started: list[Unit], runner: Runner) -> list[str]:
+    """Returns a note on the units which have failed or were stopped, if there are any."""
+    passed = {result.name for result in runner.results if result.passed}
+    names = [unit.name for unit in started if unit.name not in passed]
+    repeat = command(options, names, options.seed) if names else None
+    if options.tier is Tier.SOAK:
+        for result in runner.results:
+            if not result.passed and result.scale:
+                again = command(options, [result.name], result.seed)
+                repeat = f"VECRAFT_SCALE={result.scale} {again}"
+    return [f"This runs the units that have failed or have not run:\n  {repeat}"] * bool(repeat)
+
+
+def deferral(options: argparse.Namespace, late: list[Unit]) -> list[str]:
+    if not late:
+        return []
+    names = [unit.name for unit in late]
+    what = "These had no turn" if options.tier is Tier.SOAK else "The clock has deferred these"
+    again = command(options, names, options.seed)
+    notes = [f"{what} ({len(late)} units). This runs them:\n  {again}"]
+    if core := [unit.name for unit in late if unit.core]:
+        notes.append(f"The run has failed, because the core is unfinished: {', '.join(core)}")
+    return notes
+
+
+def run(options: argparse.Namespace, chosen: list[Unit], lock: IO[str], began: float) -> Ending:
+    missing = missing_needs(chosen)
     chosen, left_out = without(missing, chosen)
     for line in left_out:
         print(f"Left out: {line}", flush=True)
@@ -172,15 +234,9 @@ def run(options: argparse.Namespace, chosen: list[Suite], lock: IO[str]) -> Endi
         print(f"Seed of this run: --seed {options.seed}", flush=True)
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
-    interrupted = False
+    interrupted, late = False, []
     try:
-        if chosen and prepare(runner, chosen, options.maven):
-            if options.tier is Tier.SOAK:
-                soak(runner, chosen, options.soak)
-            else:
-                cores = min(os.cpu_count() or 1, MAX_WORKERS)
-                workers = int(os.environ.get("VECRAFT_TEST_WORKERS", cores))
-                runner.run_suites([suite for suite in chosen if suite != LINT], workers)
+        late = execute(options, chosen, runner, began)
     except KeyboardInterrupt:
         interrupted = True
         runner.stop()
@@ -188,27 +244,31 @@ def run(options: argparse.Namespace, chosen: list[Suite], lock: IO[str]) -> Endi
     if passed:
         scratch.remove()
     left_out += [line for result in runner.results for line in result.left_out]
-    repeat = to_repeat(options, chosen, runner)
-    report(runner.results, left_out, repeat, time.monotonic() - began)
+    notes = ["\n  ".join(["Left out:", *left_out])] * bool(left_out)
+    notes += to_repeat(options, [unit for unit in chosen if unit not in late], runner)
+    report(runner.results, notes + deferral(options, late), clock.now() - began)
     if interrupted:
         print("The tests were interrupted.")
         return Ending.INTERRUPTED
     if left_out and options.complete:
         print(f"The run has failed: {NOT_COMPLETE}.")
         return Ending.FAILED
-    if passed and left_out and options.tier >= Tier.ALL:
-        return Ending.INCOMPLETE
-    return Ending.PASSED if passed else Ending.FAILED
+    if not passed or any(unit.core for unit in late):
+        return Ending.FAILED
+    return Ending.INCOMPLETE if (left_out or late) and options.tier >= Tier.ALL else Ending.PASSED
 
 
 def main() -> int:
+    # .ci/run installs programs first, and that time counts too.
+    began = float(os.environ.pop("VECRAFT_TEST_BEGAN", clock.now()))
     options = parse()
     if options.list:
-        print(*(suite.name for suite in choose(options)), sep="\n")
+        for unit in choose(options):
+            print(unit.name)
         return 0
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with lock_checkout() as lock:
-        return run(options, choose(options), lock)
+        return run(options, choose(options), lock, began)
 
 
 if __name__ == "__main__":

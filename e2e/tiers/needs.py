@@ -8,6 +8,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+TOOL = Path(__file__).resolve().parents[2] / "gateway/package/tool"
+
 
 class Need(enum.Enum):
     """The value says what is wrong without it, and what to do."""
@@ -26,12 +28,20 @@ class Need(enum.Enum):
     POSTGRES = "there is no PostgreSQL (install it, or name its folder bin in VECRAFT_POSTGRES)"
 
     def is_met(self) -> bool:
+        """Installs a missing program if it can, and names it to the processes of this run."""
         if self is Need.POSTGRES:
             return bool(postgres_folders())
         if self is Need.ENGINE:
             return _engine_answers()
-        usual = self.name.lower().replace("_", "-")
-        return shutil.which(os.environ.get(f"VECRAFT_{self.name}") or usual) is not None
+        variable, usual = f"VECRAFT_{self.name}", self.name.lower().replace("_", "-")
+        if self in INSTALLABLE and not os.environ.get(variable):
+            tool = subprocess.run([TOOL, usual], stdout=subprocess.PIPE, text=True)
+            if tool.returncode == 0:
+                os.environ[variable] = tool.stdout.strip()
+        return shutil.which(os.environ.get(variable) or usual) is not None
+
+
+INSTALLABLE = (Need.ETCD, Need.MINIO, Need.HELM, Need.ARGOCD, Need.REDIS_SERVER)
 
 
 def postgres_folders() -> list[Path]:

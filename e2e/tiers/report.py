@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from runner import LOGS, Result
+from runner import EARLY_FAILURE, LOGS, Result
 from suites import HOME
 
+BUDGET_MARGIN = 1.5
 FAILURE_LINES = 80
 LINE_LENGTH = 400
 FRAMEWORK_FRAME = re.compile(r"\s+(at )?(org\.junit|java\.base|org\.assertj|\[\.\.\.\])")
@@ -15,26 +16,30 @@ JUNIT_COUNT = re.compile(r"^\[ +(\d+) tests successful", re.MULTILINE)
 PYTEST_COUNT = re.compile(r"(\d+) passed\b.* in [\d.]+s")
 
 
-def report(
-    results: Sequence[Result], left_out: Sequence[str], repeat: Sequence[str], seconds: float
-) -> None:
-    print(f"\nseconds  processor  tests  suite (output in {LOGS.relative_to(HOME)})")
+def report(results: Sequence[Result], notes: Sequence[str], seconds: float) -> None:
+    """The notes end the output, before one line that counts the results."""
+    budgeted = [result for result in results if result.declared_s is not None]
+    declared_s = sum(result.declared_s or 0 for result in budgeted)
+    slowness = sum(result.processor_s for result in budgeted) / max(declared_s, 1)
+    print(f"\nseconds  processor  tests  unit (output in {LOGS.relative_to(HOME)})")
     for result in sorted(results, key=lambda result: -result.processor_s):
         verdict = "" if result.passed else "  FAILED"
-        if result.processor_s > result.budget_s:
-            verdict += f"  (over its budget of {result.budget_s:.0f} s)"
+        # On a slow machine every unit takes longer, which says nothing about its budget.
+        usual_s = result.processor_s / max(slowness, 1)
+        if result.declared_s is not None and usual_s > result.declared_s * BUDGET_MARGIN:
+            verdict += f"  (over its budget of {result.declared_s} s)"
         times = f"{result.seconds:7.0f}  {result.processor_s:9.0f}"
         print(f"{times}  {_passed_tests(result) or '':>5}  {result.name}{verdict}")
     failed = [result for result in results if not result.passed]
     for result in failed:
         print(f"\nFAILED: {result.name}", *_failure(result), sep="\n")
-    if left_out:
-        print("\nLeft out:", *left_out, sep="\n  ")
-    if repeat:
-        print("\nThis runs the suites that have failed or have not run:\n ", *repeat)
     took = "{} min {} s".format(*divmod(round(seconds), 60))
     used_s = sum(result.processor_s for result in results)
-    print(f"\nThe run took {took}, and {used_s:.0f} s of processor time outside containers.")
+    print(f"\nThe run took {took}, and {used_s:.0f} s of processor time.")
+    if declared_s:
+        print(f"Units with a budget took {slowness:.1f} times their declared costs.")
+    for note in notes:
+        print(note)
     print(f"Suites: {len(results) - len(failed)} passed, {len(failed)} failed")
 
 
@@ -50,9 +55,10 @@ def _failure(result: Result) -> list[str]:
     if result.hung:
         threads = _own_threads(lines)[:FAILURE_LINES] or lines[-FAILURE_LINES:]
         return [f"It did not end within {result.seconds:.0f} s.", *threads]
-    for number, line in enumerate(lines):
-        if line.startswith("Failures ("):
-            return lines[number : number + FAILURE_LINES]
+    for beginning in ("Failures (", EARLY_FAILURE):
+        for number, line in enumerate(lines):
+            if line.startswith(beginning):
+                return lines[number : number + FAILURE_LINES]
     return lines[-FAILURE_LINES:]
 
 

@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
+import os
 import random
 import time
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from pathlib import Path
 
+import clock
 from runner import Runner
-from suites import Lane, Suite, Tier, named, suites, test_classes
+from suites import READS_SCALE, Lane, Tier, classes_with, suites
+from units import Unit, named
 
-# These run one seed after the other for a number of minutes.
-TIMED = ("EverythingTest", "ClusterEverythingTest")
-# The Java classes that read the scale or have a test of the soak are found by these texts.
-SIGNS = ('"vecraft.scale"', '@Tag("soak")')
+OF_THE_SOAK = '@Tag("soak")'
 OTHERS = (
     "ErasingTest",
     "api",
@@ -24,41 +23,43 @@ OTHERS = (
     "launcher:test_qdrant_engine",
     "launcher:test_tables",
 )
+POLL_S = 0.1
 
 
-def soaked() -> list[Suite]:
-    names = [*OTHERS, *(path.stem for path in test_classes("e2e") if _joins(path))]
+def soaked() -> list[Unit]:
+    names = list(OTHERS)
     for suite in suites(Tier.SOAK):
-        names += [f"{suite.name}:{p.stem}" for p in test_classes(suite.target) if _joins(p)]
-    return [suite for name in dict.fromkeys(names) for suite in named(name, Tier.SOAK)]
+        for test in classes_with(suite, READS_SCALE, OF_THE_SOAK):
+            names.append(test if test == suite.target else f"{suite.target}:{test}")
+    return [unit for name in dict.fromkeys(names) for unit in named(name, Tier.SOAK)]
 
 
-def _joins(test: Path) -> bool:
-    return any(sign in test.read_text(encoding="utf-8") for sign in SIGNS)
+def soak(runner: Runner, chosen: Sequence[Unit], minutes: float) -> None:
+    """Runs clusters and the other units in two lanes, and cancels both at the deadline.
 
-
-def soak(runner: Runner, chosen: Sequence[Suite], minutes: float) -> None:
-    """Runs clusters and the other suites in two lanes. A suite that has begun is finished.
-
-    The test of everything gets the first half of each lane. Then all suites take turns.
+    In each round every unit has one turn. The next round has a new seed and twice the scale.
     """
-    end = time.monotonic() + 60 * minutes
+    deadline = clock.now() + 60 * minutes
 
-    def take_turns(lane: list[Suite]) -> None:
+    def take_turns(lane: list[Unit]) -> None:
         assert runner.seed is not None
         dice = random.Random(runner.seed)
         dice.shuffle(lane)
-        lane.sort(key=lambda suite: suite.target not in TIMED)
-        seed = runner.seed
+        seed, scale = runner.seed, int(os.environ.get("VECRAFT_SCALE") or Tier.CI)
         while lane:
-            for suite in lane:
-                share = round(min(minutes / 2, max(0, end - time.monotonic()) / 60))
-                options = (f"-Dvecraft.everything.minutes={share}",) * (suite.target in TIMED)
-                runner.run_suite(replace(suite, options=options, in_memory=False), seed)
-                if runner.stopped or time.monotonic() >= end:
+            for unit in lane:
+                if runner.stopped or clock.now() >= deadline:
                     return
-            seed = dice.randrange(2, 10**12)
+                on_disk = replace(unit.suite, in_memory=False)
+                runner.run_unit(replace(unit, suite=on_disk, scale=scale), seed)
+            seed, scale = dice.randrange(2, 10**12), max(scale, min(2 * scale, Tier.SOAK.value))
 
-    clusters = [suite for suite in chosen if suite.lane is Lane.CLUSTER]
-    others = [suite for suite in chosen if suite not in clusters]
-    runner.run_together([partial(take_turns, clusters), partial(take_turns, others)])
+    def cancel_at_deadline() -> None:
+        while not runner.stopped and clock.now() < deadline:
+            time.sleep(POLL_S)
+        runner.cancel()
+
+    clusters = [unit for unit in chosen if unit.suite.lane is Lane.CLUSTER]
+    others = [unit for unit in chosen if unit not in clusters]
+    lanes = [partial(take_turns, clusters), partial(take_turns, others)]
+    runner.run_together([*lanes, cancel_at_deadline])

@@ -1,10 +1,11 @@
-"""Which suites each tier has, and what they need."""
+"""Which suites each tier has, what they need, and into which parts they can be divided."""
 
 from __future__ import annotations
 
 import enum
+import functools
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from needs import Need
 
 HOME = Path(__file__).resolve().parents[2]
 WORK = HOME / ".vecraft"
+READS_SCALE = '"vecraft.scale"'
 
 
 class Tier(enum.IntEnum):
@@ -24,8 +26,10 @@ class Tier(enum.IntEnum):
 
     @property
     def excluded_tags(self) -> list[str]:
-        tags = {Tier.CI: "ci_tier", Tier.ALL: "last_tier", Tier.SOAK: "soak"}
-        return [tag for tier, tag in tags.items() if tier > self]
+        return [tag for tag, tier in TIER_TAGS.items() if tier > self]
+
+
+TIER_TAGS = {"ci_tier": Tier.CI, "last_tier": Tier.ALL, "soak": Tier.SOAK}
 
 
 class Lane(enum.Enum):
@@ -34,7 +38,9 @@ class Lane(enum.Enum):
     SHARED = enum.auto()
     """It takes one of the workers."""
     CLUSTER = enum.auto()
-    """These suites share one worker, because two clusters at once would starve each other."""
+    """One of these runs at a time, because two clusters would starve each other."""
+    PACKAGE = enum.auto()
+    """One of these runs at a time, because they lay out the packages in one folder."""
     ALONE = enum.auto()
     """It needs an idle machine."""
 
@@ -48,13 +54,6 @@ class Suite:
     lane: Lane = Lane.SHARED
     in_memory: bool = False
     """Whether its temporary files may be in memory, where a sync takes no time."""
-    part: str = ""
-    """The only test class or Python file of the target that it runs."""
-    options: tuple[str, ...] = ()
-
-    @property
-    def name(self) -> str:
-        return f"{self.target}:{self.part}" if self.part else self.target
 
     @property
     def half(self) -> str:
@@ -62,22 +61,14 @@ class Suite:
 
 
 HALVES = ("local", "kubernetes")
-WITH_PYTEST = ("python/client", "python/package", "launcher", "console", "follow")
+DIVIDED_BY_FILE = ("launcher", "console", "follow")
+WITH_PYTEST = ("python/client", "python/package", *DIVIDED_BY_FILE)
 
 # These modules run their other tests also without etcd.
 TAGGED_ETCD = ("journal/catalog", "operator/kubernetes")
 
-# Any other class of e2e belongs to --all if it starts a cluster, and else to --ci.
-TIERS_OF_CLASSES = {
-    "SimulationTest": Tier.FIRST,
-    "EverythingTest": Tier.FIRST,
-    "KillRoundsTest": Tier.FIRST,
-    "ClusterEverythingTest": Tier.CI,
-    "ClusterFaultsTest": Tier.CI,
-    "ManyTenantsTest": Tier.ALL,
-}
-
 LINT = Suite("lint", Tier.CI)
+KUBERNETES = Suite("kubernetes", Tier.CI, (Need.ENGINE, Need.MINIO), Lane.CLUSTER)
 FROM_OUTSIDE = (
     Suite("python/client", Tier.FIRST, in_memory=True),
     Suite("python/package", Tier.FIRST, in_memory=True),
@@ -87,12 +78,12 @@ FROM_OUTSIDE = (
     Suite("console", Tier.CI, (Need.CHROMIUM, Need.NPM), in_memory=True),
     Suite("follow", Tier.CI, (Need.POSTGRES, Need.PGBOUNCER), in_memory=True),
     Suite("examples", Tier.CI, (Need.CURL,), in_memory=True),
+    Suite("wheel", Tier.CI, lane=Lane.PACKAGE, in_memory=True),
     Suite("compat", Tier.CI, in_memory=True),
-    Suite("kubernetes", Tier.CI, (Need.ENGINE, Need.MINIO), Lane.CLUSTER),
-    Suite("older-clients", Tier.ALL, in_memory=True),
+    KUBERNETES,
     Suite("api", Tier.ALL, in_memory=True),
     Suite("integrations", Tier.ALL, (Need.NPM,), in_memory=True),
-    Suite("package", Tier.ALL),
+    Suite("package", Tier.ALL, lane=Lane.PACKAGE),
     Suite("cluster", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
     Suite("cluster-scripts", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
     Suite("volumes", Tier.ALL, (Need.ENGINE,), Lane.ALONE),
@@ -104,13 +95,42 @@ def suites(tier: Tier) -> list[Suite]:
     return [_with_needs_in(tier, suite) for suite in listed if suite.tier <= tier]
 
 
-def named(name: str, tier: Tier) -> list[Suite]:
-    """Returns what a name stands for: a suite, a folder of suites, or SUITE:CLASS."""
-    target, _, part = re.sub(r":last\b", "", name).partition(":")
-    for among in (each for each in Tier if each >= tier):
-        if found := [s for s in suites(among) if f"{s.target}/".startswith(f"{target}/")]:
-            return [replace(suite, part=part) for suite in found]
-    return []
+def parts(suite: Suite) -> dict[str, Tier]:
+    """The files, classes or checks of a large suite with their tiers; nothing for a small one."""
+    if suite.target in DIVIDED_BY_FILE:
+        files = sorted(HOME.glob(f"e2e/{suite.target}/test_*.py"))
+        return {file.stem: Tier.CI for file in files}
+    if suite.target == "kubernetes":
+        tagged = {path.stem: _tags(path) for path in test_classes("operator/kubernetes")}
+        return {
+            name: max(Tier.CI, _tier(tags))
+            for name, tags in tagged.items()
+            if "kubernetes" in tags and "volumes" not in tags
+        }
+    if suite.target == "compat":
+        found = {"names": Tier.CI}
+        for release in sorted(path.name for path in HOME.glob("e2e/compat/api/*")):
+            found[f"data-{release}"] = Tier.CI
+            found[f"clients-{release}"] = Tier.CI if release == newest_release() else Tier.ALL
+        return found
+    return {}
+
+
+def newest_release() -> str:
+    return (HOME / "e2e/compat/last-release").read_text().strip()
+
+
+def classes_with(suite: Suite, *texts: str) -> list[str]:
+    """The test classes of a module, or the one class of e2e, whose source has one of the texts."""
+    sources = test_classes(suite.target) + [
+        path for path in test_classes("e2e") if path.stem == suite.target
+    ]
+    return [path.stem for path in sources if any(text in _source(path) for text in texts)]
+
+
+@functools.cache
+def test_classes(module: str) -> list[Path]:
+    return sorted(HOME.glob(f"{module}/src/test/**/*Test.java"))
 
 
 def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
@@ -126,24 +146,29 @@ def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
 
 def _modules() -> Iterator[Suite]:
     for module in re.findall(r"<module>(.*)</module>", (HOME / "pom.xml").read_text()):
-        if module != "e2e" and test_classes(module):
-            tier = Tier.ALL if module == "e2e/frameworks" else Tier.FIRST
-            yield Suite(module, tier, in_memory=True)
+        if module != "e2e" and (classes := test_classes(module)):
+            yield Suite(module, min(_tier(_tags(path)) for path in classes), in_memory=True)
 
 
 def _end_to_end() -> Iterator[Suite]:
     """Each class is a suite. Their files are on the disk, so that kills also hit syncs."""
     for path in test_classes("e2e"):
-        name = path.stem
-        if path.parent.name == "cluster" or name.startswith("Cluster") or name == "ErasingTest":
-            yield Suite(name, TIERS_OF_CLASSES.get(name, Tier.ALL), (Need.ETCD,), Lane.CLUSTER)
+        tags = _tags(path)
+        if "etcd" in tags:
+            yield Suite(path.stem, _tier(tags), (Need.ETCD,), Lane.CLUSTER)
         else:
-            yield Suite(name, TIERS_OF_CLASSES.get(name, Tier.CI))
+            yield Suite(path.stem, _tier(tags))
 
 
-def test_classes(module: str) -> list[Path]:
-    return sorted(HOME.glob(f"{module}/src/test/**/*Test.java"))
+def _tags(test: Path) -> list[str]:
+    """The tags of the class itself, which unlike those of its methods are not indented."""
+    return re.findall(r'^@Tag\("(\w+)"\)', _source(test), re.MULTILINE)
 
 
-def file_name(suite: str) -> str:
-    return re.sub("[/:]", "-", suite)
+def _tier(tags: Iterable[str]) -> Tier:
+    return max((TIER_TAGS[tag] for tag in tags if tag in TIER_TAGS), default=Tier.FIRST)
+
+
+@functools.cache
+def _source(test: Path) -> str:
+    return test.read_text(encoding="utf-8")

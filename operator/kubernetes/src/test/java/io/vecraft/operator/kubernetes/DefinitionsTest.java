@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What an API server makes of a corpus of resources. The first line of an invalid one says what the
- * refusal must tell. Runs before there is an operator that works on them.
+ * refusal must tell. No operator works on them.
  */
 @Tag("kubernetes")
 @ExtendWith(OneNode.Given.class)
@@ -41,6 +42,11 @@ class DefinitionsTest {
 
   DefinitionsTest(OneNode node) {
     this.client = node.client();
+  }
+
+  @BeforeAll
+  static void removeOperator(OneNode node) {
+    node.removeOperator();
   }
 
   static Stream<Path> valid() throws IOException {

@@ -1,5 +1,7 @@
 package io.vecraft.operator.kubernetes;
 
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.model.Statistics;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -13,19 +15,22 @@ import java.util.IllegalFormatException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.testcontainers.containers.ContainerState;
 import org.testcontainers.k3s.K3sContainer;
 import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.MountableFile;
 
 /**
- * A Kubernetes of one node that all tests of a run share: started when first asked for, gone with
- * the last test. The definitions are there.
+ * A Kubernetes of one node that all tests of a run share: that of {@link SharedNode}, or one that
+ * is started when first asked for, and is gone with the last test. The definitions are there.
  */
 final class OneNode implements ExtensionContext.Store.CloseableResource {
   static final Path CHARTS = Path.of("../../charts");
@@ -39,20 +44,57 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
           UnsupportedOperationException.class,
           VirtualMachineError.class);
 
-  private final K3sContainer container;
+  private final ContainerState container;
+  private final String kubeconfig;
   private final KubernetesClient client;
+  private final long usedEarlierNanos;
 
   /** Starts a node with the definitions of these charts, and with further image archives. */
   OneNode(Path charts, Path... images) throws IOException {
-    container = new K3sContainer(K3S);
-    container.addExposedPort(ThreeNodes.NODE_PORT);
-    Images.giveTo(List.of(container), images);
-    container.start();
-    client =
-        new KubernetesClientBuilder()
-            .withConfig(Config.fromKubeconfig(container.getKubeConfigYaml()))
-            .build();
+    var started = new K3sContainer(K3S);
+    started.addExposedPort(ThreeNodes.NODE_PORT);
+    Images.giveTo(List.of(started), images);
+    started.start();
+    this(started, started.getKubeConfigYaml(), 0);
     Definitions.apply(client, charts);
+  }
+
+  /** Uses a node that another process has started, and leaves it running. */
+  OneNode(ContainerState running, String kubeconfig) {
+    this(running, kubeconfig, usedNanos(running));
+  }
+
+  private OneNode(ContainerState container, String kubeconfig, long usedEarlierNanos) {
+    this.container = container;
+    this.kubeconfig = kubeconfig;
+    this.usedEarlierNanos = usedEarlierNanos;
+    client = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
+  }
+
+  private static long usedNanos(ContainerState container) {
+    var used = new CompletableFuture<Long>();
+    container
+        .getDockerClient()
+        .statsCmd(container.getContainerId())
+        .withNoStream(true)
+        .exec(
+            new ResultCallback.Adapter<Statistics>() {
+              @Override
+              public void onNext(Statistics statistics) {
+                used.complete(statistics.getCpuStats().getCpuUsage().getTotalUsage());
+              }
+            });
+    return used.orTimeout(2, TimeUnit.MINUTES).join();
+  }
+
+  /** The runner adds this line to the cost of the unit. It includes the Pods. */
+  void printProcessorTime() {
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(usedNanos(container) - usedEarlierNanos);
+    System.out.println("Seconds of processor time in a container: " + seconds);
+  }
+
+  String containerId() {
+    return container.getContainerId();
   }
 
   /**
@@ -83,9 +125,17 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
     client.load(Files.newInputStream(CHARTS.resolve("install.yaml"))).serverSideApply();
   }
 
+  /** Removes the operator that an earlier test may have installed. */
+  void removeOperator() {
+    client.apps().deployments().inNamespace("vecraft-system").withName("vecraft-operator").delete();
+    await(
+        "the operator has ended",
+        () -> client.pods().inNamespace("vecraft-system").list().getItems().isEmpty());
+  }
+
   /** Writes the file with which other programs reach it. */
   Path kubeconfig(Path folder) throws IOException {
-    return Files.writeString(folder.resolve("kubeconfig"), container.getKubeConfigYaml());
+    return Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
   }
 
   /** What explains a failure in a namespace. */
@@ -122,7 +172,13 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
   @Override
   public void close() {
     client.close();
-    container.stop();
+    try {
+      printProcessorTime();
+    } finally {
+      if (container instanceof K3sContainer own) {
+        own.stop();
+      }
+    }
   }
 
   /** Gives it to tests that ask for it. */
@@ -141,7 +197,7 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
               OneNode.class,
               key -> {
                 try {
-                  return new OneNode(CHARTS);
+                  return SharedNode.isOffered() ? SharedNode.join() : new OneNode(CHARTS);
                 } catch (IOException e) {
                   throw new IllegalStateException("no Kubernetes", e);
                 }
