@@ -1,7 +1,7 @@
 """Runs the clients of released versions, unchanged, against today's server, and looks for all names that they had.
 
     check_api.py PROGRAM                 the names of all versions, and the clients of the newest
-    check_api.py PROGRAM --older         the clients of the other versions
+    check_api.py PROGRAM --names         only the names
     check_api.py PROGRAM VERSION...      the clients of these
 """
 
@@ -49,19 +49,18 @@ def check_names(kept: pathlib.Path, now: list[str]) -> None:
 
 
 def main() -> None:
-    program, *versions = sys.argv[1:]
+    program, *chosen = sys.argv[1:]
     released = sorted(path.name for path in (HERE / "api").iterdir())
     newest = (HERE / "last-release").read_text().strip()
-    if versions == ["--older"]:
-        versions = [version for version in released if version != newest]
+    only_names = chosen == ["--names"]
     with work_directory() as work:
         server = Server(program, work / "data", "--archive", str(work / "archive"), keys=False)
-        if not versions:
+        if only_names or not chosen:
             names = surface(CHECKOUT, program, server.endpoint)
             for version in released:
                 check_names(HERE / "api" / version, names)
             print(f"The names of {', '.join(released)} exist.")
-        for version in versions or [newest]:
+        for version in [] if only_names else chosen or [newest]:
             kept = HERE / "api" / version
             check_python(kept, program, server.endpoint, work / version)
             everything.create(server)

@@ -16,6 +16,7 @@ from collections.abc import Iterable
 from concurrent.futures import ProcessPoolExecutor
 
 import documents
+import late_vectors
 from answers import TEN_YEARS_S, Answered, ask_again, ask_all, load
 from everything import gains_text_search
 from features import still_closed
@@ -221,6 +222,9 @@ def check(program: str, version: str) -> None:
         if (kept / documents.FILES).exists():
             with work_directory() as work:
                 documents.Documents(program, kept, work).check()
+        if (kept / late_vectors.FILES).exists():
+            with work_directory() as work:
+                late_vectors.check(program, kept, work)
     except BaseException:
         print(f"The data of {version} has failed its check.", flush=True)
         raise

@@ -1,10 +1,12 @@
 """Keeps what users of a release have, for the checks of later versions: its data and its clients.
 
-    run generate VERSION CHECKOUT [data|documents|api]      all by default; CHECKOUT has the sources and the launcher of VERSION
+    run generate VERSION CHECKOUT [data|documents|late-vectors|api]
 
+All parts are the default. CHECKOUT has the sources and the launcher of VERSION.
 data/VERSION has two data directories, of a server that was stopped and of the same one when it was killed later, what it
 answered both times, its archive with a snapshot of both moments, and two imports that were interrupted. It also has the
-database of documents.py. api/VERSION has the Python packages and the Java client with their tests, and the list of all names.
+databases of documents.py and late_vectors.py.
+api/VERSION has the Python packages and the Java client with their tests, and the list of all names.
 last-release names VERSION from then on: the tests of upgrades begin with it.
 """
 
@@ -21,6 +23,7 @@ import tarfile
 import time
 
 import java_client
+import late_vectors
 from answers import TEN_YEARS_S, Answered, ask_all, save
 from documents import Documents
 from features import Features, await_four_bits
@@ -30,6 +33,7 @@ from surface import surface
 from workload import Workload
 
 HERE = pathlib.Path(__file__).resolve().parent
+FOLDERS = {"data": "data", "documents": "data", "late-vectors": "data", "api": "api"}
 OPTIONS = ["--max-time-travel-window-s", str(TEN_YEARS_S)]
 # The packages, and what their tests read. The tests of building a wheel use no server.
 PYTHON = [
@@ -110,14 +114,17 @@ def main() -> None:
     program = os.environ.get("VECRAFT", str(checkout / "vecraft"))
     if not (HERE / "api" / version).exists():
         (HERE / "last-release").write_text(version + "\n")
-    for part in only or ["data", "documents", "api"]:
-        kept = HERE / {"data": "data", "documents": "data", "api": "api"}[part] / version
+    for part in only or FOLDERS:
+        kept = HERE / FOLDERS[part] / version
         kept.mkdir(parents=True, exist_ok=True)
         if part == "data":
             generate_data(program, kept)
         elif part == "documents":
             with work_directory() as work:
                 Documents(program, kept, work).generate()
+        elif part == "late-vectors":
+            with work_directory() as work:
+                late_vectors.generate(program, kept, work)
         else:
             generate_api(program, kept, version, checkout)
 

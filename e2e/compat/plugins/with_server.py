@@ -17,13 +17,14 @@ WITHOUT_SERVER = {
     "test_a_server_that_takes_no_packed_vectors_gets_numbers",
     "test_an_address_takes_no_models",
     "test_the_passages_of_the_example_lose_nothing_and_know_their_lines",
+    "test_what_is_ignored_agrees_with_git",
 }
 
 
 def _reaches_server(test: pytest.Function) -> bool:
     if test.config.rootpath.match("clients/python"):
         return "endpoint" in test.fixturenames
-    return test.originalname not in WITHOUT_SERVER
+    return test.originalname not in WITHOUT_SERVER and test.path.name != "test_readers.py"
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
