@@ -36,9 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
  * or all new shows a fault for certain. The two orders contain each such combination of query
  * processors and storage nodes, under an old and a new gateway.
  *
- * <p>The last release lacks only waiting vectors, so its upgrade must refuse no default. The
- * refusals need an older release, and both orders: only one has a new query processor with old
- * storage nodes, and only the other has the opposite.
+ * <p>The last release has today's feature level, so everything works in each state, and its
+ * processes can return. The release before it lacks only waiting vectors, so its upgrade must
+ * refuse no default. The refusals need an older release, and both orders: only one has a new query
+ * processor with old storage nodes, and only the other has the opposite.
  */
 @Tag("last_tier")
 @Tag("etcd")
@@ -82,9 +83,12 @@ class UpgradeTest {
 
   @Test
   void fromTheLastRelease() throws IOException {
-    boolean forward = SEED % 2 != 0;
-    upgrade(
-        Release.last(), forward ? ORDER : ORDER.reversed(), forward ? "storage-1" : "journal-1");
+    upgradeInOneOrder(Release.last());
+  }
+
+  @Test
+  void fromTheReleaseWithoutLateVectors() throws IOException {
+    upgradeInOneOrder(Release.withoutLateVectors());
   }
 
   @Test
@@ -95,6 +99,11 @@ class UpgradeTest {
   @Test
   void fromTheJournalToTheGateways() throws IOException {
     upgrade(Release.ofLowerLevel(), ORDER.reversed(), "journal-1");
+  }
+
+  private void upgradeInOneOrder(Release from) throws IOException {
+    boolean forward = SEED % 2 != 0;
+    upgrade(from, forward ? ORDER : ORDER.reversed(), forward ? "storage-1" : "journal-1");
   }
 
   private void upgrade(Release from, List<String> order, String returning) throws IOException {
@@ -128,7 +137,11 @@ class UpgradeTest {
                   assertThat(levels(rest)).contains(FeatureLevels.LATE_VECTORS);
                 }
               }
-              olderProcessCannotJoin(returning);
+              if (release.hasLateVectors()) {
+                olderProcessJoins(returning);
+              } else {
+                olderProcessCannotJoin(returning);
+              }
               replicasAgree();
               answers.check("at today's feature level", gateways());
             });
@@ -159,7 +172,9 @@ class UpgradeTest {
           } else {
             defaultsWork(rest);
             textIsEmbedded(rest);
-            assertThat(levels(rest)).doesNotContain(FeatureLevels.LATE_VECTORS);
+            assertThat(levels(rest).contains(FeatureLevels.LATE_VECTORS))
+                .as("whether vectors may come late after the upgrade of %s", upgraded)
+                .isEqualTo(release.hasLateVectors());
           }
         }
       }
@@ -243,7 +258,7 @@ class UpgradeTest {
     }
   }
 
-  /** While a process is older, that happens before the write is acknowledged. */
+  /** While a process lacks late vectors, that happens before the write is acknowledged. */
   private static void textIsEmbedded(Rest rest) {
     send(rest, "PUT", AT + "later", "{\"embedding\":{\"provider\":\"hashing\",\"passages\":true}}");
     send(
@@ -273,6 +288,15 @@ class UpgradeTest {
     String search = "{\"text\":\"error\",\"consistency_level\":\"strong\"}";
     assertThat(send(rest, "POST", AT + "next/search", search).findValuesAsText("id"))
         .containsExactly("a");
+  }
+
+  /** The process opens what today's program has written, and stays for the remaining checks. */
+  private void olderProcessJoins(String name) throws IOException {
+    install(Program.command(HEAP, release.dist()));
+    restart(name);
+    try (Rest rest = newGateway()) {
+      textIsEmbedded(rest);
+    }
   }
 
   private void olderProcessCannotJoin(String name) throws IOException {

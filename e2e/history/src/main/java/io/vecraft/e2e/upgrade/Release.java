@@ -21,6 +21,9 @@ public final class Release {
   /** The newest release that lacks a feature level and an option of a read. */
   private static final String OF_LOWER_LEVEL = "eafcbf78";
 
+  /** The newest release that lacks the feature level of records that wait for their vectors. */
+  private static final String WITHOUT_LATE_VECTORS = "cf59bfd4";
+
   private final Path home;
   private final String commit;
   private final Path cache;
@@ -39,6 +42,16 @@ public final class Release {
   /** Returns the newest release whose processes make a cluster refuse some of today's requests. */
   public static Release ofLowerLevel() throws IOException {
     return new Release(OF_LOWER_LEVEL);
+  }
+
+  /** Returns the newest release whose processes make a cluster embed every text at once. */
+  public static Release withoutLateVectors() throws IOException {
+    return new Release(WITHOUT_LATE_VECTORS);
+  }
+
+  /** Returns whether this release supports records that wait for their vectors. */
+  public boolean hasLateVectors() {
+    return !hasLowerLevel() && !commit.equals(WITHOUT_LATE_VECTORS);
   }
 
   /** Returns whether this is the release of {@link #ofLowerLevel}. */
