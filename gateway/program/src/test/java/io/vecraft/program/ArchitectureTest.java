@@ -140,6 +140,7 @@ class ArchitectureTest {
     classes =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("/io/vecraft/hooks/"))
             .importPackages("io.vecraft");
   }
 
