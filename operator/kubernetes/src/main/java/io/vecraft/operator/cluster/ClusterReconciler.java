@@ -1,7 +1,6 @@
 package io.vecraft.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -20,29 +19,21 @@ import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEven
 import io.javaoperatorsdk.operator.processing.event.source.informer.Mappers;
 import io.vecraft.common.Threads;
 import io.vecraft.crd.cluster.ClusterStatus;
-import io.vecraft.crd.cluster.ManagedEtcdSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.partition.JournalPartition;
-import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
-import io.vecraft.operator.apply.Refusals;
-import io.vecraft.operator.cluster.access.IssuersStep;
+import io.vecraft.operator.cluster.WorkloadSteps.Progress;
 import io.vecraft.operator.cluster.controller.ControlStep;
-import io.vecraft.operator.cluster.etcd.EtcdStep;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
 import io.vecraft.operator.cluster.journal.JournalArchive;
-import io.vecraft.operator.cluster.journal.JournalPoolRemoval;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.journal.PartitionLeaders;
-import io.vecraft.operator.cluster.journal.PartitionsStep;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
-import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.cluster.layout.OperatorPods;
 import io.vecraft.operator.cluster.layout.PodGroup;
-import io.vecraft.operator.cluster.layout.Pool;
 import io.vecraft.operator.cluster.pods.Monitoring;
 import io.vecraft.operator.cluster.pods.Zones;
 import io.vecraft.operator.cluster.report.ClusterEvents;
@@ -53,13 +44,8 @@ import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.report.GatewayPolls;
 import io.vecraft.operator.cluster.report.NodeReport;
 import io.vecraft.operator.cluster.report.Troubles;
-import io.vecraft.operator.cluster.rollout.ImageTrials;
 import io.vecraft.operator.cluster.rollout.RollStep;
-import io.vecraft.operator.cluster.rollout.VolumesStep;
-import io.vecraft.operator.cluster.secrets.AuthorityRotation;
-import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.cluster.secrets.OperatorKeyStep;
-import io.vecraft.operator.cluster.secrets.SecretsStep;
 import io.vecraft.operator.cluster.storage.StoragePass;
 import io.vecraft.operator.cluster.storage.StorageSet;
 import io.vecraft.operator.control.ControlledCluster;
@@ -68,26 +54,17 @@ import io.vecraft.operator.control.ControllerSupervisors;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.Gateways;
 import io.vecraft.operator.etcd.EtcdMembers;
-import io.vecraft.operator.pki.PkiException;
 import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Decision;
-import io.vecraft.operator.status.Events;
 import io.vecraft.operator.status.PodTrouble;
 import io.vecraft.operator.status.Shutdown;
 import io.vecraft.operator.status.Unreadable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -98,18 +75,11 @@ import org.slf4j.LoggerFactory;
  * plan, apply, report.
  *
  * <ol>
- *   <li>Secrets: missing ones, and certificates and authorities that expire soon. Pods require
- *       roles in certificates once all have one ({@code RoleRequirement}).
+ *   <li>Secrets: missing ones, and certificates and authorities that expire soon ({@link
+ *       TrustStep}). Pods require roles in certificates once all have one ({@code
+ *       RoleRequirement}).
  *   <li>A stop, or the start after it, takes the place of all further steps ({@link StopStep}).
- *   <li>Volumes grow to their desired size ({@link VolumesStep}).
- *   <li>etcd: a member that has lost its data is replaced ({@link EtcdStep}).
- *   <li>Storage: full sets grow ({@code StorageGrowth}), surplus nodes are drained ({@code
- *       StorageStep}), unused dedicated pools are removed ({@code PoolRemoval}).
- *   <li>Issuers: their files, with the keys of the API server ({@link IssuersStep}).
- *   <li>Objects that differ from {@link ClusterObjects} are applied.
- *   <li>Monitoring: a ServiceMonitor where Kubernetes has that kind.
- *   <li>Partitions: missing ones are added, each with a resource ({@link PartitionsStep}); unused
- *       dedicated journal nodes are removed ({@link JournalPoolRemoval}).
+ *   <li>Volumes, etcd, storage nodes, objects and partitions ({@link WorkloadSteps}).
  *   <li>Control: the operator hosts the controller where configured, also of a paused cluster
  *       ({@link ControlStep}).
  *   <li>Roll: one Pod of an old revision is replaced, if the gates are open ({@link RollStep}).
@@ -211,274 +181,156 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   @Override
   public UpdateControl<VecraftCluster> reconcile(
       VecraftCluster resource, Context<VecraftCluster> context) {
-    ClusterNames names = ClusterNames.of(resource, domain);
-    var events = new Events(context.getClient(), clock);
-    var problems = new EnumMap<Step, String>(Step.class);
-    Map<String, StatefulSet> sets = OwnedObjects.byName(context, StatefulSet.class);
-    JournalPools pools =
-        JournalPools.of(
-            resource.getSpec().journal(),
-            OwnedObjects.byName(context, JournalPartition.class).values().stream(),
-            sets,
-            names);
-    var secrets = new ClusterSecrets(names, resource.getSpec(), pools.parts(), clock);
-    var trust = new AtomicReference<>(trust(Optional.ofNullable(sets.get(etcd(names)))));
-    var replacing = new AtomicBoolean();
-    attempt(
-        Step.SECRETS,
-        problems,
-        () -> {
-          Secret authority = secrets(resource, names, secrets, sets, context, events);
-          trust.set(AuthorityRotation.mark(authority));
-          replacing.set(AuthorityRotation.phase(authority) != AuthorityRotation.Phase.STEADY);
-        });
-    NodeReport nodes = report(resource, names, context.getClient());
-    var storage =
-        new StoragePass(
-            context.getClient(),
-            resource,
-            names,
-            sets,
-            // The nodes of a collection that cannot be read are neither created nor changed.
-            context
-                .getSecondaryResourcesAsStream(Collection.class)
-                .filter(one ->
-                    Unreadable.problem(one).isEmpty() || sets.containsKey(setOf(one, names))),
-            nodes.growth(),
-            done -> events.done(resource, "StorageNode", "Storage", done));
-    var controlled =
-        new ControlStep(
-            context.getClient(),
-            controls,
-            resource,
-            names,
-            Optional.ofNullable(
-                OwnedObjects.byName(context, Deployment.class).get(names.of(Component.CONTROL))));
-    Supplier<List<Pod>> all =
-        () ->
-            context
-                .getClient()
-                .pods()
-                .inNamespace(names.namespace())
-                .withLabels(Labels.ofInstance(names.cluster()))
-                .withLabel(Labels.MANAGED_BY, Labels.OPERATOR)
-                .list()
-                .getItems();
-    Optional<ClusterStatus> stop = stop(resource, context, all);
+    var pass = new ClusterPass(resource, context, domain, clock, shutdown);
+    TrustStep.Trust trust = TrustStep.run(pass);
+    NodeReport nodes = report(resource, pass.names, pass.client);
+    StoragePass storage = storage(pass, nodes);
+    ControlStep controlled = control(pass);
+    Optional<ClusterStatus> stop = stop(pass);
     if (stop.isPresent()) {
       controlled.end();
-      ClusterEvents.write(resource, stop.get(), Optional.empty(), events);
+      ClusterEvents.write(resource, stop.get(), Optional.empty(), pass.events);
       return report(resource, stop.get(), false);
     }
-    var findings = new ArrayList<Finding>();
-    var kept = new ArrayList<String>();
-    attempt(
-        Step.SECRETS,
-        problems,
-        () -> missingSecret(resource, context.getClient()).ifPresent(findings::add));
-    attempt(Step.ZONES, problems, () -> zones.annotate(sets, all, context.getClient()));
-    var partitions = new AtomicReference<Optional<String>>(Optional.empty());
-    var emptying = new ArrayList<String>();
-    var trials =
-        new ImageTrials(
-            names,
-            resource.getSpec().image(),
-            OwnedObjects.byName(context, Deployment.class),
-            part -> pods(context.getClient(), names, part),
-            clock);
-    var objects = new ObjectsStep(resource, context, trials, clock);
-    Optional<StatefulSet> etcdSet = Optional.ofNullable(sets.get(etcd(names)));
-    var lostMember = new AtomicReference<Optional<String>>(Optional.empty());
-    if (!resource.getSpec().paused()) {
-      Set<String> leaving = new HashSet<>();
-      context
-          .getSecondaryResourcesAsStream(Collection.class)
-          .filter(one -> Unreadable.problem(one).isPresent())
-          .forEach(one -> leaving.add(setOf(one, names)));
-      context
-          .getSecondaryResourcesAsStream(JournalPartition.class)
-          .filter(one -> Unreadable.problem(one).isPresent())
-          .forEach(one -> leaving.add(names.of(new JournalPool(one.getSpec().partition()))));
-      attempt(
-          Step.VOLUMES,
-          problems,
-          () ->
-              new VolumesStep(
-                      context.getClient(),
-                      names,
-                      resource.getSpec(),
-                      pools.wanted(),
-                      storage.wanted(),
-                      done -> events.done(resource, "VolumeGrows", "Volumes", done))
-                  .run(sets, leaving, kept)
-                  .ifPresent(small ->
-                      findings.add(new Finding(ClusterReport.VOLUMES, false, "Resizing", small))));
-      attempt(
-          Step.ETCD,
-          problems,
-          () -> lostMember.set(lostMember(resource, names, etcdSet, context, events)));
-      List<StorageSet.Planned> planned =
-          storage.run(leaving, step -> attempt(Step.STORAGE, problems, step));
-      JournalPools drained =
-          pools.drained(count ->
-              storage.resize(
-                  JournalPool.DATA,
-                  count,
-                  leaving,
-                  step -> attempt(Step.PARTITIONS, problems, step)));
-      drained.wanted().forEach(pool -> pool.size().waiting().ifPresent(emptying::add));
-      attempt(
-          Step.ISSUERS,
-          problems,
-          () -> IssuersStep.run(context.getClient(), names, resource.getSpec().authentication()));
-      attempt(
-          Step.OBJECTS,
-          problems,
-          () ->
-              objects.run(
-                  zones.in(
-                      ClusterObjects.of(
-                          resource,
-                          domain,
-                          drained,
-                          planned,
-                          storage.left(),
-                          new EtcdTemplate(trust.get(), pods),
-                          pods.filter(p -> controlled.hosted())),
-                      sets,
-                      context.getClient()),
-                  leaving,
-                  secrets));
-      attempt(Step.MONITORING, problems, () -> monitoring.run(context.getClient(), names));
-      attempt(
-          Step.PARTITIONS,
-          problems,
-          () ->
-              partitions.set(
-                  new PartitionsStep(context.getClient(), names)
-                      .run(
-                          resource,
-                          planned.stream().mapToInt(set -> set.plan().replicas()).sum(),
-                          pools,
-                          OwnedObjects.byName(context, JournalPartition.class))));
-      PartitionsStep.kept(
-              resource.getSpec().journal(),
-              planned.stream().mapToInt(set -> set.plan().replicas()).sum(),
-              OwnedObjects.byName(context, JournalPartition.class).size())
-          .ifPresent(kept::add);
-      if (!kept.isEmpty()) {
-        findings.add(new Finding("Kept", true, "CannotShrink", String.join("; ", kept)));
-      }
-      for (JournalPool pool : pools.left()) {
-        StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));
-        attempt(
-            Step.PARTITIONS,
-            problems,
-            () ->
-                emptying.add(
-                    pool.equals(JournalPool.DATA)
-                        ? storage.remove(pool)
-                        : new JournalPoolRemoval(context.getClient(), resource, names)
-                            .run(pool, set)));
-      }
-    }
-    var control = new AtomicReference<Optional<ControllerState>>(Optional.empty());
-    attempt(
-        Step.CONTROL,
-        problems,
-        () ->
-            control.set(
-                controlled.run(OwnedObjects.byName(context, Secret.class), resources(context))));
-    var roll = new AtomicReference<Decision>(new RollPlan.Settled());
-    if (!resource.getSpec().paused()) {
-      attempt(
-          Step.ROLL,
-          problems,
-          () ->
-              roll.set(
-                  new RollStep(
-                          context.getClient(),
-                          resource,
-                          names,
-                          pools.wanted(),
-                          storage.wanted(),
-                          trials,
-                          events,
-                          lostMember.get())
-                      .run(sets, trials.held())));
-    }
-    PartitionLeaders leaders =
-        PartitionLeaders.of(
-            OwnedObjects.byName(context, JournalPartition.class).values(), clock.instant());
-    var observed =
-        new Observed(
-            objects.withChanges(sets, StatefulSet.class),
-            objects.withChanges(OwnedObjects.byName(context, Deployment.class), Deployment.class),
-            roll.get(),
-            partitions.get(),
-            emptying.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", emptying)),
-            leaders,
-            Stream.concat(
-                    Stream.<PodGroup>of(Component.JOURNAL),
-                    pools.wanted().stream().map(JournalPools.Wanted::part))
-                .toList(),
-            storage.waiting(),
-            storage.wanted().stream().map(StorageSet::part).toList(),
-            control.get(),
-            lostMember.get(),
-            nodes,
-            Optional.empty(),
-            problems,
-            findings);
+    pass.run(
+        Step.SECRETS, () -> missingSecret(resource, pass.client).ifPresent(pass.findings::add));
+    pass.run(Step.ZONES, () -> zones.annotate(pass.sets, pass::allPods, pass.client));
+    boolean paused = resource.getSpec().paused();
+    var objects = new ObjectsStep(resource, context, pass.trials, clock);
+    Progress progress =
+        paused
+            ? Progress.NONE
+            : new WorkloadSteps(pass, storage, objects)
+                .run(etcd, monitoring, desired(pass, storage, trust, controlled));
+    Optional<ControllerState> control =
+        pass.attempt(
+                Step.CONTROL, () -> controlled.run(pass.owned(Secret.class), resources(context)))
+            .flatMap(state -> state);
+    Decision roll = paused ? new RollPlan.Settled() : roll(pass, storage, progress);
     if (shutdown.hasBegun()) {
       return UpdateControl.noUpdate();
     }
-    ClusterStatus status = ClusterReport.of(resource, names, observed, clock);
-    Optional<PodTrouble> trouble =
-        isReady(status) ? Optional.empty() : trouble(context.getClient(), names, observed);
+    var observed =
+        new Observed(
+            objects.withChanges(pass.sets, StatefulSet.class),
+            objects.withChanges(pass.owned(Deployment.class), Deployment.class),
+            roll,
+            progress.partitions(),
+            progress.emptying(),
+            PartitionLeaders.of(pass.owned(JournalPartition.class).values(), clock.instant()),
+            journals(pass),
+            storage.waiting(),
+            storage.wanted().stream().map(StorageSet::part).toList(),
+            control,
+            progress.lostMember(),
+            nodes,
+            Optional.empty(),
+            pass.problems,
+            pass.findings);
+    return conclude(pass, observed, trust);
+  }
+
+  private static StoragePass storage(ClusterPass pass, NodeReport nodes) {
+    return new StoragePass(
+        pass.client,
+        pass.resource,
+        pass.names,
+        pass.sets,
+        // The nodes of a collection that cannot be read are neither created nor changed.
+        pass.context
+            .getSecondaryResourcesAsStream(Collection.class)
+            .filter(
+                one -> Unreadable.problem(one).isEmpty() || pass.sets.containsKey(pass.setOf(one))),
+        nodes.growth(),
+        done -> pass.done("StorageNode", "Storage", done));
+  }
+
+  private ControlStep control(ClusterPass pass) {
+    Optional<Deployment> deployment =
+        Optional.ofNullable(pass.owned(Deployment.class).get(pass.names.of(Component.CONTROL)));
+    return new ControlStep(pass.client, controls, pass.resource, pass.names, deployment);
+  }
+
+  private Optional<ClusterStatus> stop(ClusterPass pass) {
+    List<HasMetadata> workloads =
+        Stream.<HasMetadata>concat(
+                pass.context.getSecondaryResourcesAsStream(StatefulSet.class),
+                pass.context.getSecondaryResourcesAsStream(Deployment.class))
+            .toList();
+    return pass.resource.getSpec().paused() || shutdown.hasBegun()
+        ? Optional.empty()
+        : new StopStep(pass.client, pass.resource.getSpec(), pass::allPods, clock)
+            .run(workloads)
+            .map(ready -> ClusterReport.ofStop(pass.resource, ready, clock));
+  }
+
+  private WorkloadSteps.Desired desired(
+      ClusterPass pass, StoragePass storage, TrustStep.Trust trust, ControlStep controlled) {
+    return (journal, planned) ->
+        zones.in(
+            ClusterObjects.of(
+                pass.resource,
+                domain,
+                journal,
+                planned,
+                storage.left(),
+                new EtcdTemplate(trust.mark(), pods),
+                pods.filter(_ -> controlled.hosted())),
+            pass.sets,
+            pass.client);
+  }
+
+  private static Decision roll(ClusterPass pass, StoragePass storage, Progress progress) {
+    var step =
+        new RollStep(
+            pass.client,
+            pass.resource,
+            pass.names,
+            pass.pools.wanted(),
+            storage.wanted(),
+            pass.trials,
+            pass.events,
+            progress.lostMember());
+    return pass.attempt(Step.ROLL, () -> step.run(pass.sets, pass.trials.held()))
+        .orElseGet(RollPlan.Settled::new);
+  }
+
+  private static List<PodGroup> journals(ClusterPass pass) {
+    return Stream.concat(
+            Stream.<PodGroup>of(Component.JOURNAL),
+            pass.pools.wanted().stream().map(JournalPools.Wanted::part))
+        .toList();
+  }
+
+  /** Reports the status and its Events, and gives the operator its key once that is possible. */
+  private UpdateControl<VecraftCluster> conclude(
+      ClusterPass pass, Observed observed, TrustStep.Trust trust) {
+    VecraftCluster resource = pass.resource;
+    ClusterStatus status = ClusterReport.of(resource, pass.names, observed, clock);
+    Optional<PodTrouble> trouble = isReady(status) ? Optional.empty() : trouble(pass, observed);
     if (trouble.isPresent()) {
-      status = ClusterReport.of(resource, names, observed.with(trouble.get()), clock);
+      status = ClusterReport.of(resource, pass.names, observed.with(trouble.get()), clock);
     }
-    ClusterEvents.write(resource, status, trouble, events);
+    ClusterEvents.write(resource, status, trouble, pass.events);
     var key =
         new OperatorKeyStep(
-            context.getClient(),
-            secrets,
-            names,
-            (reason, text) -> events.done(resource, reason, "Secrets", text));
+            pass.client,
+            pass.secrets,
+            pass.names,
+            (reason, text) -> pass.done(reason, "Secrets", text));
     boolean keyless =
-        isReady(status)
-            && !resource.getSpec().paused()
-            && key.isDue(OwnedObjects.byName(context, Secret.class));
+        isReady(status) && !resource.getSpec().paused() && key.isDue(pass.owned(Secret.class));
     if (keyless) {
       key.run(resource);
     }
     return report(
         resource,
         status,
-        replacing.get()
-            || leaders.electing()
+        trust.replacing()
+            || observed.leaders().electing()
             || keyless
             || status.database() == null
             || status.condition(ClusterReport.ARCHIVE).filter(c -> !c.holds()).isPresent());
-  }
-
-  private Optional<ClusterStatus> stop(
-      VecraftCluster resource, Context<VecraftCluster> context, Supplier<List<Pod>> all) {
-    List<HasMetadata> workloads =
-        Stream.<HasMetadata>concat(
-                context.getSecondaryResourcesAsStream(StatefulSet.class),
-                context.getSecondaryResourcesAsStream(Deployment.class))
-            .toList();
-    return resource.getSpec().paused() || shutdown.hasBegun()
-        ? Optional.empty()
-        : new StopStep(context.getClient(), resource.getSpec(), all, clock)
-            .run(workloads)
-            .map(ready -> ClusterReport.ofStop(resource, ready, clock));
-  }
-
-  private static String setOf(Collection collection, ClusterNames names) {
-    return names.of(new Pool(collection.getMetadata().getName()));
   }
 
   /** The Secrets of a restore are needed only until the cluster has been ready once. */
@@ -513,12 +365,11 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   }
 
   /** Why Pods are not ready; empty where that is unknown or the API server does not respond. */
-  private static Optional<PodTrouble> trouble(
-      KubernetesClient client, ClusterNames names, Observed observed) {
+  private static Optional<PodTrouble> trouble(ClusterPass pass, Observed observed) {
+    ClusterNames names = pass.names;
     try {
       return new Troubles(
-              part -> pods(client, names, part),
-              object -> Troubles.events(client, names.namespace(), object))
+              pass::pods, object -> Troubles.events(pass.client, names.namespace(), object))
           .first(observed.groups(), names, observed.statefulSets(), observed.deployments())
           // A member without data ends after each start, until it is replaced.
           .filter(found ->
@@ -528,92 +379,6 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       LOG.warn("{}/{}: Pods cannot be read", names.namespace(), names.cluster(), e);
       return Optional.empty();
     }
-  }
-
-  private static List<Pod> pods(KubernetesClient client, ClusterNames names, PodGroup part) {
-    return client
-        .pods()
-        .inNamespace(names.namespace())
-        .withLabels(names.selector(part))
-        .list()
-        .getItems();
-  }
-
-  /** Runs a step, unless the operator is stopping; returns whether it succeeded. */
-  private boolean attempt(Step step, Map<Step, String> problems, Runnable action) {
-    if (shutdown.hasBegun()) {
-      return false;
-    }
-    try {
-      action.run();
-      return true;
-    } catch (RuntimeException e) {
-      LOG.warn("{} failed and will be retried", step, e);
-      problems.merge(
-          e instanceof ForeignObjects ? Step.FOREIGN : step,
-          Refusals.message(e),
-          (a, b) -> a + "; " + b);
-      return false;
-    }
-  }
-
-  private Secret secrets(
-      VecraftCluster resource,
-      ClusterNames names,
-      ClusterSecrets secrets,
-      Map<String, StatefulSet> sets,
-      Context<VecraftCluster> context,
-      Events events) {
-    return new SecretsStep(
-            context.getClient(),
-            secrets,
-            names,
-            OwnedObjects.byName(context, Secret.class),
-            trust -> etcdHasRead(trust, Optional.ofNullable(sets.get(etcd(names)))),
-            (reason, text) -> events.done(resource, reason, "Secrets", text))
-        .run();
-  }
-
-  private Optional<String> lostMember(
-      VecraftCluster resource,
-      ClusterNames names,
-      Optional<StatefulSet> set,
-      Context<VecraftCluster> context,
-      Events events) {
-    ManagedEtcdSpec managed = resource.getSpec().etcd().managed();
-    return managed == null
-        ? Optional.empty()
-        : new EtcdStep(
-                context.getClient(),
-                names,
-                managed,
-                set,
-                () -> pods(context.getClient(), names, Component.ETCD))
-            .run(
-                etcd,
-                () ->
-                    ControlStep.identity(
-                        Optional.ofNullable(
-                                OwnedObjects.byName(context, Secret.class)
-                                    .get(names.certificate(Component.CONTROL)))
-                            .orElseThrow(
-                                () -> new PkiException("the operator's certificate is missing"))),
-                done -> events.done(resource, "EtcdMemberReplaced", "Etcd", done));
-  }
-
-  /** Whether all Pods of a managed etcd have this mark. */
-  private static boolean etcdHasRead(Optional<String> trust, Optional<StatefulSet> etcd) {
-    return etcd.map(set -> RollStep.settled(set) && trust(etcd).equals(trust)).orElse(true);
-  }
-
-  /** The mark in the current template of etcd's Pods. */
-  private static Optional<String> trust(Optional<StatefulSet> etcd) {
-    return etcd.map(set -> set.getSpec().getTemplate().getMetadata().getAnnotations())
-        .map(all -> all.get(Labels.TRUST));
-  }
-
-  private static String etcd(ClusterNames names) {
-    return names.of(Component.ETCD);
   }
 
   private ControllerSupervisors.Resources resources(Context<VecraftCluster> context) {
