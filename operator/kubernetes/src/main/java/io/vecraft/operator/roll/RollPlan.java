@@ -8,13 +8,15 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>Nothing happens while Kubernetes has not processed the specification of a set.
- *   <li>Pods of an old revision that are not ready come first, without the gates below: they serve
- *       no client, and a bad revision would otherwise block the good one. Their volumes stay.
+ *   <li>Pods of an old revision that are not ready come first, without the gates below: a bad
+ *       revision would otherwise block the good one. Their volumes stay.
  *       <ul>
  *         <li>The image of the newest revision must run in a Pod without data ({@code
  *             new_image_works}).
  *         <li>A Pod that may recover also stays while a Pod of the newest revision does not run
  *             ({@code new_pods_run}). One whose process cannot start will not recover.
+ *         <li>It also stays while another Pod of its set is terminating or missing: it may still
+ *             vote, and the other one may not return.
  *       </ul>
  *   <li>A ready Pod of an old revision is replaced when every gate is open: {@code
  *       every_pod_is_ready} in all sets, {@code new_image_works} with a ready Pod without data, and
@@ -115,13 +117,15 @@ public final class RollPlan {
       return Optional.of(
           new Wait(IMAGE, "no query processor or gateway runs with image " + set.image()));
     }
-    return pod.phase() == PodState.Phase.BLOCKED
-        ? Optional.empty()
-        : sets.stream()
-            .flatMap(s -> s.failing().stream())
-            .findFirst()
-            .map(failing ->
-                new Wait(NEW, "Pod " + failing.name() + " does not run with the new settings"));
+    if (pod.phase() == PodState.Phase.BLOCKED) {
+      return Optional.empty();
+    }
+    return sets.stream()
+        .flatMap(s -> s.failing().stream())
+        .findFirst()
+        .map(failing ->
+            new Wait(NEW, "Pod " + failing.name() + " does not run with the new settings"))
+        .or(() -> set.absent().map(reason -> new Wait(PODS, reason)));
   }
 
   private static Decision underGates(

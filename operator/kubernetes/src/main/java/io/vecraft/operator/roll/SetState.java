@@ -99,6 +99,19 @@ public record SetState(
     boolean replacedIsMissing = replaced.isPresent() && pods.stream().noneMatch(this::isReplaced);
     return pod.isPresent() || pods.size() + (replacedIsMissing ? 1 : 0) >= replicas
         ? pod.map(name -> "Pod " + name + " is not ready")
-        : Optional.of("%s has %d of %d Pods".formatted(name, pods.size(), replicas));
+        : Optional.of(count());
+  }
+
+  /** A Pod that is being deleted; the set itself where one has not been recreated yet. */
+  Optional<String> absent() {
+    return pods.stream()
+        .filter(p -> p.phase() == PodState.Phase.TERMINATING)
+        .map(p -> "Pod " + p.name() + " is terminating")
+        .findFirst()
+        .or(() -> pods.size() < replicas ? Optional.of(count()) : Optional.empty());
+  }
+
+  private String count() {
+    return "%s has %d of %d Pods".formatted(name, pods.size(), replicas);
   }
 }

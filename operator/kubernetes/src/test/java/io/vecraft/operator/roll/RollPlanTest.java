@@ -7,6 +7,7 @@ import io.vecraft.operator.roll.RollPlan.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -189,6 +190,54 @@ class RollPlanTest {
   void aPodThatIsBeingDeletedIsNotDeletedAgain() {
     assertWaits(
         plan(set("journal", 1, pod("journal-0", "old", Phase.TERMINATING))), "every_pod_is_ready");
+  }
+
+  /** A member that misses its probes may still vote, and the new revision may never start. */
+  @Test
+  void membersThatMayStillVoteAreReplacedOneAtATime() {
+    PodState first = pod("journal-0", "old", Phase.RUNNING);
+    PodState second = pod("journal-1", "old", Phase.RUNNING);
+    assertThat(plan(set("journal", 3, first, second, pod("journal-2", "old", Phase.TERMINATING))))
+        .isEqualTo(new RollPlan.Wait("every_pod_is_ready", "Pod journal-2 is terminating"));
+    assertThat(plan(set("journal", 3, first, second)))
+        .isEqualTo(new RollPlan.Wait("every_pod_is_ready", "journal has 2 of 3 Pods"));
+  }
+
+  @Test
+  void aPodThatCannotStartDoesNotWaitForOneThatTerminates() {
+    assertReplaces(
+        plan(
+            set(
+                "journal",
+                3,
+                pod("journal-0", "bad", Phase.BLOCKED),
+                pod("journal-2", "bad", Phase.TERMINATING))),
+        "journal-0");
+  }
+
+  /** Kubernetes and the operator take turns in any order, and no Pod of the new revision fits. */
+  @Property
+  void aRevisionThatCannotStartCostsAtMostOneMember(
+      @ForAll @Size(3) List<Boolean> ready,
+      @ForAll @Size(40) List<@IntRange(max = 5) Integer> turns) {
+    var pods = new TreeMap<String, PodState>();
+    for (int i = 0; i < 3; i++) {
+      pods.put("j-" + i, pod("j-" + i, "old", ready.get(i) ? Phase.READY : Phase.RUNNING));
+    }
+    for (int turn : turns) {
+      String name = "j-" + turn;
+      if (turn >= 3) {
+        if (plan(set("j", 3, pods.values().toArray(PodState[]::new)))
+            instanceof RollPlan.Replace chosen) {
+          pods.put(chosen.pod(), pod(chosen.pod(), "old", Phase.TERMINATING));
+        }
+      } else if (!pods.containsKey(name)) {
+        pods.put(name, pod(name, "new", Phase.BLOCKED));
+      } else if (pods.get(name).phase() == Phase.TERMINATING) {
+        pods.remove(name);
+      }
+      assertThat(pods.values()).filteredOn(PodState::runs).hasSizeGreaterThanOrEqualTo(2);
+    }
   }
 
   @Test
