@@ -68,10 +68,37 @@ public final class Authority {
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-      return new Authority(
-          new KeyAndCertificate(sign(builder, pair.getPrivate()), pair.getPrivate()));
+      return selfSigned(builder, pair.getPublic(), pair.getPrivate());
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
       throw new PkiException("an authority cannot be created", e);
+    }
+  }
+
+  /** RFC 5280 requires the key identifier of an authority, and strict clients check that. */
+  private static Authority selfSigned(
+      X509v3CertificateBuilder builder, PublicKey publicKey, PrivateKey key)
+      throws GeneralSecurityException, OperatorCreationException, IOException {
+    builder.addExtension(
+        Extension.subjectKeyIdentifier,
+        false,
+        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(publicKey));
+    return new Authority(new KeyAndCertificate(sign(builder, key), key));
+  }
+
+  /**
+   * Signs an authority of an earlier release again, with the key identifier that it lacks; empty if
+   * it has one. Its key, name and serial number stay, so both forms accept the same certificates.
+   */
+  public Optional<Authority> withKeyIdentifier() {
+    X509Certificate certificate = own.certificate();
+    if (certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId()) != null) {
+      return Optional.empty();
+    }
+    try {
+      var builder = new JcaX509v3CertificateBuilder(certificate);
+      return Optional.of(selfSigned(builder, certificate.getPublicKey(), own.key()));
+    } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
+      throw new PkiException("the authority cannot be signed again", e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vecraft.operator.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,11 +19,24 @@ import io.vecraft.crd.common.ConditionState;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.control.ControllerSupervisors;
 import io.vecraft.operator.etcd.FakeMembers;
+import io.vecraft.operator.pki.Pem;
 import io.vecraft.operator.status.Shutdown;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +221,55 @@ class ClusterReconcilerTest {
     assertThat(published.path("ca.crt").asText())
         .startsWith("-----BEGIN CERTIFICATE-----")
         .isEqualTo(ClusterSecrets.text(secret, "ca.crt"));
+  }
+
+  @Test
+  void anAuthorityOfAnEarlierReleaseGetsItsKeyIdentifierAndRestartsNothing() throws Exception {
+    VecraftCluster cluster = cluster(", gateway: {tls: {}}");
+    pass(cluster);
+    X509Certificate made = certificate("main-authority", "tls.crt");
+    assertThat(made.getExtensionValue(Extension.subjectKeyIdentifier.getId())).isNotNull();
+    Secret secret = kubernetes.client().secrets().withName("main-authority").get();
+    var signer =
+        new JcaContentSignerBuilder("SHA256withECDSA")
+            .build(Pem.key(ClusterSecrets.text(secret, "tls.key")));
+    X509Certificate earlier =
+        new JcaX509CertificateConverter()
+            .getCertificate(
+                new JcaX509v3CertificateBuilder(made)
+                    .removeExtension(Extension.subjectKeyIdentifier)
+                    .build(signer));
+    ((ObjectNode) kubernetes.find("/secrets/main-authority").getFirst().path("data"))
+        .put("tls.crt", Base64.getEncoder().encodeToString(Pem.of(earlier).getBytes(UTF_8)));
+    X509Certificate issuedBefore = certificate("main-gateway-public", "tls.crt");
+    int before = kubernetes.writes().size();
+
+    pass(cluster);
+
+    X509Certificate published = certificate("main-gateway-public", "ca.crt");
+    assertThat(published).isEqualTo(certificate("main-authority", "tls.crt"));
+    assertThat(published.getTBSCertificate()).isEqualTo(made.getTBSCertificate());
+    assertTrusts(published, issuedBefore);
+    assertTrusts(earlier, certificate("main-gateway-public", "tls.crt"));
+    assertThat(kubernetes.writes().subList(before, kubernetes.writes().size()))
+        .noneMatch(write -> write.contains("/apis/apps/"));
+    before = kubernetes.writes().size();
+    pass(cluster);
+    assertThat(kubernetes.writes()).hasSize(before);
+  }
+
+  private X509Certificate certificate(String secret, String entry) {
+    return Pem.certificate(
+        ClusterSecrets.text(kubernetes.client().secrets().withName(secret).get(), entry));
+  }
+
+  private static void assertTrusts(X509Certificate authority, X509Certificate shown)
+      throws GeneralSecurityException {
+    var trusted = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
+    trusted.setRevocationEnabled(false);
+    CertPathValidator.getInstance("PKIX")
+        .validate(
+            CertificateFactory.getInstance("X.509").generateCertPath(List.of(shown)), trusted);
   }
 
   private String owners(String secret) {

@@ -113,6 +113,25 @@ public final class AuthorityRotation {
     return Optional.of(phase == Phase.ANNOUNCED ? signing(authority) : steady(authority));
   }
 
+  /**
+   * The Secret with a certificate that strict clients accept; empty if it has one. That is no
+   * rotation: the mark stays, and no process restarts.
+   */
+  static Optional<Secret> withKeyIdentifier(Secret authority) {
+    return ClusterSecrets.Trust.of(authority)
+        .signer()
+        .withKeyIdentifier()
+        .map(signed ->
+            new SecretBuilder(authority)
+                .editMetadata()
+                .withManagedFields()
+                .endMetadata()
+                .addToData(
+                    ClusterSecrets.CERTIFICATE,
+                    ClusterSecrets.base64(Pem.of(signed.own().certificate())))
+                .build());
+  }
+
   private boolean due(Secret authority) {
     long made = annotation(authority, SERIAL).map(Long::parseLong).orElse(0L);
     X509Certificate own =

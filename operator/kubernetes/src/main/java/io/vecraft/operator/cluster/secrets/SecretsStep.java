@@ -73,7 +73,7 @@ public final class SecretsStep {
     String name = secrets.authorityName();
     Secret authority = find(name, names.authority(), secrets::newAuthority);
     if (name.equals(names.authority())) {
-      authority = rotated(authority);
+      authority = withKeyIdentifier(rotated(authority));
     }
     ClusterSecrets.Trust trust = ClusterSecrets.Trust.of(authority);
     for (ClusterSecrets.Wanted wanted : secrets.certificates()) {
@@ -109,6 +109,17 @@ public final class SecretsStep {
     LOG.info("{}/{}: {}", names.namespace(), names.cluster(), text);
     done.accept("AuthorityChanges", text);
     return written;
+  }
+
+  private Secret withKeyIdentifier(Secret authority) {
+    if (AuthorityRotation.withKeyIdentifier(authority).isEmpty()) {
+      return authority;
+    }
+    Secret now = live(names.authority()).orElse(authority);
+    Optional<Secret> written = AuthorityRotation.withKeyIdentifier(now).map(this::apply);
+    written.ifPresent(
+        _ -> done.accept("AuthorityChanges", "the authority now has a key identifier"));
+    return written.orElse(now);
   }
 
   /** A given Secret, or the operator's, which is created if it is missing. */
