@@ -95,7 +95,23 @@ class ExampleTest {
 
   @Test
   void fromNothingToASearchAndBack() throws Throwable {
-    withExample(this::changeByResource);
+    withExample(() -> {
+      changeByResource();
+      theDeletionPolicyChangesOwners();
+    });
+  }
+
+  /** The node has OpenShift's rule that only those who may delete an object change its owners. */
+  private void theDeletionPolicyChangesOwners() {
+    var authority = client.secrets().inNamespace(NAMESPACE).withName("small-authority");
+    for (String policy : List.of("Retain", "Delete")) {
+      change(spec -> ((ObjectNode) spec).put("deletionPolicy", policy));
+      await(
+          "the owners follow the policy " + policy,
+          () ->
+              authority.get().getMetadata().getOwnerReferences().isEmpty()
+                  == policy.equals("Retain"));
+    }
   }
 
   @Test

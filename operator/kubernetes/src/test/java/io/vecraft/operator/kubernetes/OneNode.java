@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -51,7 +52,7 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
 
   /** Starts a node with the definitions of these charts, and with further image archives. */
   OneNode(Path charts, Path... images) throws IOException {
-    var started = new K3sContainer(K3S);
+    var started = withStrictAdmission(new K3sContainer(K3S));
     started.addExposedPort(ThreeNodes.NODE_PORT);
     Images.giveTo(List.of(started), images);
     started.start();
@@ -69,6 +70,18 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
     this.kubeconfig = kubeconfig;
     this.usedEarlierNanos = usedEarlierNanos;
     client = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
+  }
+
+  /** Adds OpenShift's check of owners, and policies that can rewrite objects, to the command. */
+  static K3sContainer withStrictAdmission(K3sContainer server) {
+    Stream<String> admission =
+        Stream.of(
+                "enable-admission-plugins=OwnerReferencesPermissionEnforcement",
+                "feature-gates=MutatingAdmissionPolicy=true",
+                "runtime-config=admissionregistration.k8s.io/v1beta1=true")
+            .map(argument -> "--kube-apiserver-arg=" + argument);
+    return server.withCommand(
+        Stream.concat(Stream.of(server.getCommandParts()), admission).toArray(String[]::new));
   }
 
   private static long usedNanos(ContainerState container) {

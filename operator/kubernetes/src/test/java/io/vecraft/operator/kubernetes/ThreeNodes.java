@@ -50,6 +50,7 @@ final class ThreeNodes implements AutoCloseable {
             "--kube-controller-manager-arg=node-monitor-grace-period=40s",
             "--kube-apiserver-arg=default-unreachable-toleration-seconds=30",
             "--kube-apiserver-arg=default-not-ready-toleration-seconds=30");
+    OneNode.withStrictAdmission(server);
     server.addExposedPort(NODE_PORT);
     second.addExposedPort(NODE_PORT);
     Images.giveTo(List.of(server, second, third));
