@@ -50,6 +50,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +143,12 @@ class ArchitectureTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("/io/vecraft/hooks/"))
             .importPackages("io.vecraft");
+  }
+
+  /** They take half a gigabyte, which would slow down the search for leaks after each class. */
+  @AfterAll
+  static void forgetClasses() {
+    classes = null;
   }
 
   @Test

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes Netty track every buffer in all tests of this module, and fails the class after which one
- * was collected without a release. A server that a test still refers to may shift that to a later
- * class; the report has the stack traces of the buffer's use.
+ * was collected without a release. A buffer that is collected late fails a later class; the report
+ * has the stack traces of the buffer's use.
  */
 public final class LeakedBuffers implements BeforeAllCallback, AfterAllCallback {
   private static final BlockingQueue<String> REPORTS = new LinkedBlockingQueue<>();
@@ -51,10 +51,8 @@ public final class LeakedBuffers implements BeforeAllCallback, AfterAllCallback 
 
   /** Returns the leaks since the last call. */
   static List<String> collect() throws InterruptedException {
-    // The first collection finds the leaks, and the second waits until the JVM has queued them.
     collectGarbage();
-    collectGarbage();
-    // Netty reports them when it tracks the next buffer.
+    // Netty reports the leaks that the JVM has queued by now when it tracks the next buffer.
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     ByteBufAllocator.DEFAULT.directBuffer(1).release();
     var reports = new ArrayList<String>();
