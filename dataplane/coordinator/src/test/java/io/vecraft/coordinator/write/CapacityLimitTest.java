@@ -45,7 +45,8 @@ class CapacityLimitTest {
     create("docs");
     write("first", "a");
     write("second", "b");
-    // The node reports its use for shards of which it has a replica.
+    // A node's use counts for shards of which it has a replica, and a read waits for one node only.
+    cluster.awaitReplicas();
     assertThat(count()).isEqualTo(2);
   }
 
@@ -183,6 +184,7 @@ class CapacityLimitTest {
                     .orElseThrow()
                     .own(WireBytes.of(new float[] {1}))));
     FillWriter writer = cluster.admin.standby();
+    cluster.awaitReplicas();
 
     cluster.resources = List.of(new ResourceUse(Resource.MEMORY, 8 * GIB, 7 * GIB, 8 * GIB));
     refused(

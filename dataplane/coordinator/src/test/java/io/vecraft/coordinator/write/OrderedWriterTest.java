@@ -221,6 +221,8 @@ class OrderedWriterTest {
   @Test
   void aBatchThatStopsHalfWaySaysSoAndARetryCompletesIt() {
     f.create(definition("half", 1));
+    // A node without memory stops only the writes of shards that it has opened.
+    f.cluster.awaitReplicas();
     Batch.Operation[] operations = {
       of(Kind.UPSERT, "", record("a", "{'n':1}")), of(Kind.PATCH, "", patch("a", "{'m':1}"))
     };

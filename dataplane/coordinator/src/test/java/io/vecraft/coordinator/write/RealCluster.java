@@ -133,6 +133,12 @@ final class RealCluster implements AutoCloseable {
     lineage = new JournalLineage(access);
   }
 
+  /** Waits for the replicas on every node, because a creation is answered before they are open. */
+  void awaitReplicas() {
+    long stamp = access.catalogs().refresh().stamp();
+    nodes.forEach(node -> node.awaitCatalog(stamp, soon()));
+  }
+
   static Deadline soon() {
     return Deadline.afterMillis(60_000);
   }

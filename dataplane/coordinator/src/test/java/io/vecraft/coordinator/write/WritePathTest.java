@@ -620,6 +620,7 @@ class WritePathTest {
             real,
             "reader",
             arguments -> real.reader((ShardId) arguments[0]).map(WritePathTest::withoutOutcomes));
+    cluster.awaitReplicas();
     real.readers().forEach(reader -> reader.awaitFrontier(stamp, soon()));
 
     assertThat(lineageOver(gone, real).operation("1", o -> true).operations())
