@@ -284,6 +284,9 @@ class ReplicaMovesTest {
     CollectionState c = journal.create("docs", 2, 2, Map.of());
     journal.place(c, 0, at("a", SERVING));
     journal.place(c, 1, at("b", SERVING));
+    // A node also has one replica while it opens both shards of the new collection.
+    long placed = journal.barrier();
+    nodes.forEach(node -> node.awaitCatalog(placed, Deadline.afterMillis(60_000)));
     await(() -> a.replicas().size() == 1 && b.replicas().size() == 1);
     Precondition absent = Precondition.newBuilder().setIfAbsent(true).build();
     for (int i = 0; i < 10; i++) {

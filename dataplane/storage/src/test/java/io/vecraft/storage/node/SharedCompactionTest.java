@@ -88,6 +88,8 @@ class SharedCompactionTest {
   void oneReplicaCompactsAndTheOthersTakeItsGraphAndWhatCameSince() {
     awaitWindow();
     assertThat(nodes.getFirst().compact()).isOne();
+    // A replica refuses a result whose horizon its own frontier does not allow yet.
+    replica(2);
     assertThat(nodes.get(2).compact()).isOne();
     assertThat(vectorFiles(2)).isEqualTo(vectorFiles(0));
 
@@ -126,12 +128,14 @@ class SharedCompactionTest {
     });
     awaitWindow();
     assertThat(nodes.getFirst().compact()).isOne();
+    replica(1);
 
     assertThat(nodes.get(1).compact()).isOne();
 
     assertThat(vectorFiles(1)).doesNotContainAnyElementsOf(vectorFiles(0));
-    long now = journal.barrier();
-    assertThat(replica(1).checksum(now)).isEqualTo(replica(2).checksum(now));
+    try (TestJournal.Pinned now = journal.pin(List.of(replica(1), replica(2)))) {
+      assertThat(replica(1).checksum(now.stamp())).isEqualTo(replica(2).checksum(now.stamp()));
+    }
   }
 
   @Test

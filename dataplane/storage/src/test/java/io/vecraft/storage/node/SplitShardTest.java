@@ -289,6 +289,7 @@ class SplitShardTest {
     assertThat(reader(b, 1).operationsApplied(before) + reader(c, 2).operationsApplied(before))
         .isEqualTo(operations);
     await()
+        .atMost(PATIENCE)
         .until(
             () -> List.of(directory.resolve("b/collection-1").toFile().list()),
             List.of("shard-1")::equals);

@@ -74,7 +74,8 @@ final class GrpcClockTest {
 
     ClockMember remote() {
       var channel = channels.to(new HostAndPort("127.0.0.1", port));
-      return new GrpcClockMember("m" + number, channel, Duration.ofSeconds(5));
+      // No test waits for this timeout, and the first call also loads all classes of gRPC.
+      return new GrpcClockMember("m" + number, channel, Duration.ofMinutes(1));
     }
   }
 
