@@ -41,6 +41,9 @@ final class KillRounds implements AutoCloseable {
   private static final int REPLICAS = 2;
 
   private final Path data;
+  /** Separate from the other draws, whose number depends on what a kill has interrupted. */
+  private final Random plans;
+
   private final Random random;
   private final AtomicLong newest = new AtomicLong();
   private final Requests requests = new Requests();
@@ -60,8 +63,9 @@ final class KillRounds implements AutoCloseable {
 
   KillRounds(Path data, long seed) throws IOException {
     this.data = data;
-    this.random = new Random(seed);
-    this.running = start(RoundPlan.checkpointIntervalMs(random));
+    this.plans = new Random(seed);
+    this.random = new Random(~seed);
+    this.running = start(RoundPlan.checkpointIntervalMs(plans));
     for (String collection : Requests.COLLECTIONS) {
       ObjectNode body = Rest.object().put("dimension", Requests.DIMENSION).put("shards", 3);
       body.put("metric", collection.equals("a") ? "cosine" : "dot");
@@ -94,7 +98,7 @@ final class KillRounds implements AutoCloseable {
 
   /** Runs a round; returns a line about it. */
   String round(String name) throws IOException {
-    RoundPlan plan = RoundPlan.random(random);
+    RoundPlan plan = RoundPlan.random(plans);
     String killed = workAndDie(name, plan);
     for (int i = 0; i < plan.killsDuringStart(); i++) {
       KilledServer server = KilledServer.launch(data, plan.checkpointIntervalMs());
