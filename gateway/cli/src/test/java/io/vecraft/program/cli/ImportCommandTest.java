@@ -1,6 +1,7 @@
 package io.vecraft.program.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -201,7 +202,10 @@ class ImportCommandTest {
     assertThat(call("import", file.toString(), "--batch=1")).isEqualTo(ExitCodes.FAILURE);
     assertThat(err.toString())
         .contains("zero.jsonl: line 3 (id b): ", "stored in zero: 1. Correct the file");
-    assertThat(describe("zero").path("records").asInt()).isEqualTo(1);
+    // An import that fails does not wait until the replica has applied its records.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(describe("zero").path("records").asInt()).isEqualTo(1));
 
     Files.writeString(file, "{\"id\":\"a\",\"vector\":[1,0]}\n{\"id\":\"b\",\"vector\":[0,1]}\n");
     assertThat(call("import", file.toString(), "--batch=1")).isZero();

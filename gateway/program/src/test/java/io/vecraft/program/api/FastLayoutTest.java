@@ -104,8 +104,9 @@ class FastLayoutTest {
             IntStream.range(i, i + 500)
                 .mapToObj(id -> write(id, vectors[id] = vector()))
                 .collect(Collectors.joining(","));
-        assertThat(http.send("POST", C + "/vectors", "{\"vectors\":[" + records + "]}").status())
-            .isEqualTo(200);
+        // Before the replica has applied a write, none of its vectors waits for the index either.
+        String body = "{\"ack\":\"applied\",\"vectors\":[" + records + "]}";
+        assertThat(http.send("POST", C + "/vectors", body).status()).isEqualTo(200);
       }
       awaitIndex(http);
       assertThat(recall(http, false)).isGreaterThan(0.9);

@@ -102,6 +102,9 @@ class OneEngineTest {
     send("DELETE", "graph", "");
     create("graph", "{'dimension':%d,'shards':1,'index':{'m':4}}".formatted(DIMENSION));
     upsert("graph", records, i -> "{'id':'r%d','vector':%s}".formatted(i, vector()));
+    // Before the replica has applied the write, no vector waits for the graph either.
+    assertThat(post("graph/vectors/count", "{'filters':{}}").path("count").asInt())
+        .isEqualTo(records);
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() ->
