@@ -95,7 +95,10 @@ class PendingVectorsTest {
     reset();
     awaitPending("edit", 0);
 
-    assertThat(server.service.embedded).containsOnly(paragraph("cedar"));
+    // The probe that follows the last refusal may arrive after the list was cleared.
+    assertThat(server.service.embedded)
+        .filteredOn(text -> !text.equals("test"))
+        .containsOnly(paragraph("cedar"));
     assertThat(server.near("edit", "cedar", "").findValuesAsText("id")).containsOnly("a", "b");
     assertThat(search("edit", "cedar", "").at("/results/0/version")).isEqualTo(version);
     JsonNode past = search("edit", "cedar", ",'as_of':" + version);
