@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import tempfile
 from pathlib import Path
 from typing import Any
 
 import nbformat
 from nbclient import NotebookClient
+from traitlets.config import Config
 
 NOTEBOOK = Path(__file__).parents[4] / "examples/notebook.ipynb"
 
@@ -20,7 +22,12 @@ def texts(notebook: Any) -> list[str]:
 def test_the_documented_notebook_runs_and_runs_again(tmp_path: Path) -> None:
     for _ in range(2):
         notebook = nbformat.read(NOTEBOOK, as_version=4)
-        NotebookClient(notebook, resources={"metadata": {"path": tmp_path}}).execute()
+        # Over TCP, another suite may take the chosen ports before the kernel binds them.
+        # The path of a socket must be shorter than tmp_path may be.
+        with tempfile.TemporaryDirectory() as sockets:
+            config = Config(KernelManager={"transport": "ipc", "ip": f"{sockets}/kernel"})
+            resources = {"metadata": {"path": tmp_path}}
+            NotebookClient(notebook, config=config, resources=resources).execute()
         shown = texts(notebook)
         assert "written=3" in shown[0]
         assert "solaris" in shown[1]
