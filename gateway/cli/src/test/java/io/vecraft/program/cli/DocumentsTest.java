@@ -3,6 +3,7 @@ package io.vecraft.program.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -131,15 +132,21 @@ class DocumentsTest {
     String map = Files.readString(ROOT.resolve("docs/development/code-map.md"));
     Set<String> absent = new TreeSet<>();
     for (String module : List.of("journal", "dataplane", "gateway", "crds", "operator")) {
-      try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
-        files
-            .filter(f -> f.toString().contains("/src/main/java/") && f.toString().endsWith(".java"))
-            .map(f -> ROOT.relativize(f.getParent()).toString())
-            .filter(directory -> !map.contains("(../../" + directory))
-            .forEach(absent::add);
-      }
+      files(ROOT.resolve(module).toFile())
+          .filter(f -> f.toString().contains("/src/main/java/") && f.toString().endsWith(".java"))
+          .map(f -> ROOT.relativize(f.getParent()).toString())
+          .filter(directory -> !map.contains("(../../" + directory))
+          .forEach(absent::add);
     }
     assertThat(absent).as("packages that docs/development/code-map.md does not lead to").isEmpty();
+  }
+
+  /** Other suites rename and delete files meanwhile, at which {@link Files#walk} fails. */
+  private static Stream<Path> files(File file) {
+    File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
+    return children == null
+        ? Stream.of(file.toPath())
+        : Stream.of(children).flatMap(DocumentsTest::files);
   }
 
   private static Path root() {
