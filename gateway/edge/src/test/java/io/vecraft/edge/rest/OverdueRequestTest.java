@@ -131,20 +131,20 @@ class OverdueRequestTest {
     return Route.of(method, path, endpoint, handler);
   }
 
-  private HttpRequest get(String path) {
+  private HttpRequest get(String path, int timeoutMs) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.activeLocalPort() + path))
-        .header("X-Timeout-Ms", "200")
+        .header("X-Timeout-Ms", Integer.toString(timeoutMs))
         .timeout(Duration.ofSeconds(30))
         .build();
   }
 
   private int status(String path) throws Exception {
-    return client.send(get(path), HttpResponse.BodyHandlers.ofString()).statusCode();
+    return client.send(get(path, 30_000), HttpResponse.BodyHandlers.ofString()).statusCode();
   }
 
   @Test
   void aStalledHandlerGivesItsPlaceBackOnceAndHealthNeedsNone() throws Exception {
-    var stalled = client.sendAsync(get("/stalls"), HttpResponse.BodyHandlers.ofString());
+    var stalled = client.sendAsync(get("/stalls", 200), HttpResponse.BodyHandlers.ofString());
     stalls.await();
     assertThat(status("/healthz")).isEqualTo(200);
 

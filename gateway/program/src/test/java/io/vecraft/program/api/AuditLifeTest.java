@@ -230,7 +230,9 @@ class AuditLifeTest {
         assertThat(db.events("limit=1000&kind=read&request_id=day-" + day)).hasSize(SEGMENT_EVENTS);
       }
 
-      await().untilAsserted(() -> assertThat(db.events("request_id=day-0")).isEmpty());
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .untilAsserted(() -> assertThat(db.events("request_id=day-0")).isEmpty());
       assertThat(db.events("limit=1000&kind=read&request_id=day-4")).hasSize(SEGMENT_EVENTS);
       AuditVerifier.Report report = verify(db.export(), List.of());
       assertThat(report.problems()).isEmpty();

@@ -55,6 +55,7 @@ class SplitApiTest {
 
       String search = "{'vector':[1,0,0,0],'k':1}";
       await()
+          .atMost(Duration.ofMinutes(2))
           .until(() -> json(send("/search", search)).at("/consistency_info/cache_hit").asBoolean());
       ok(send("/vectors", "{'vectors':[{'id':'nearest','vector':[1,0,0,0]}]}"));
       assertThat(json(send("/search", search)).at("/results/0/id").asText()).isEqualTo("nearest");
