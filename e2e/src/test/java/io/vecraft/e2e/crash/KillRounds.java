@@ -41,6 +41,7 @@ final class KillRounds implements AutoCloseable {
   private static final int REPLICAS = 2;
 
   private final Path data;
+
   /** Separate from the other draws, whose number depends on what a kill has interrupted. */
   private final Random plans;
 
