@@ -52,6 +52,7 @@ SOURCES = {
     "e2e/run": RUN,
     "store/src/test/PlainTest.java": "class PlainTest {}",
     "store/src/test/ScaledTest.java": 'Integer.getInteger("vecraft.scale", 1)',
+    "store/src/test/PodTest.java": '@Tag("kubernetes")\nInteger.getInteger("vecraft.scale", 1)',
     "journal/catalog/src/test/EtcdTest.java": "",
     "e2e/src/test/cluster/OneTest.java": CLUSTER,
     "e2e/src/test/cluster/OtherTest.java": CLUSTER,

@@ -122,9 +122,9 @@ def newest_release() -> str:
 
 def classes_with(suite: Suite, *texts: str) -> list[str]:
     """The test classes of a module, or the one class of e2e, whose source has one of the texts."""
-    sources = test_classes(suite.target) + [
-        path for path in test_classes("e2e") if path.stem == suite.target
-    ]
+    # The suite of a module leaves out the classes that need Kubernetes.
+    sources = [path for path in test_classes(suite.target) if "kubernetes" not in _tags(path)]
+    sources += [path for path in test_classes("e2e") if path.stem == suite.target]
     return [path.stem for path in sources if any(text in _source(path) for text in texts)]
 
 
