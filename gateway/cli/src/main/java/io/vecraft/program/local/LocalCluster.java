@@ -276,8 +276,9 @@ public final class LocalCluster {
     LocalProcess process = process(name);
     ProcessHandle handle =
         process.handle().orElseThrow(() -> new IllegalArgumentException(name + " does not run"));
-    Process kill =
-        new ProcessBuilder("kill", "-" + signal, Long.toString(handle.pid())).inheritIO().start();
+    // Every shell has this command, but a minimal system lacks the program of that name.
+    String command = "kill -s " + signal + " " + handle.pid();
+    Process kill = new ProcessBuilder("sh", "-c", command).inheritIO().start();
     try {
       if (kill.waitFor() != 0) {
         throw new IOException(name + " did not take " + signal);
