@@ -115,7 +115,11 @@ def make_read_only(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
     monkeypatch.setattr(os, "mkdir", refuse)
 
 
-@pytest.mark.parametrize("has_lzma", [True, False])
+GNU_TAR_WITHOUT_XZ = sys.platform == "linux" and not shutil.which("xz")
+NEEDS_XZ = pytest.mark.skipif(GNU_TAR_WITHOUT_XZ, reason="needs xz (apt install xz-utils)")
+
+
+@pytest.mark.parametrize("has_lzma", [True, pytest.param(False, marks=NEEDS_XZ)])
 def test_the_first_start_unpacks_over_installed_files(
     installed: Path, monkeypatch: pytest.MonkeyPatch, has_lzma: bool
 ) -> None:

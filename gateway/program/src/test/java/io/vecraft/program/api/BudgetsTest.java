@@ -88,8 +88,9 @@ class BudgetsTest {
   /** Waits for the indexes, without choosing any passage. */
   private static void settle(String name) {
     server.post(name + "/search", "{'text':'wordaa','mode':'text','include':[],'passages':0}");
+    // Without the native kernel and the optimizing compiler, linking takes minutes on a busy core.
     await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(Duration.ofMinutes(10))
         .until(() -> metric("vecraft_storage_vectors_not_indexed") == 0);
   }
 
