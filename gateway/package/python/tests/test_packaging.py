@@ -115,11 +115,19 @@ def make_read_only(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
     monkeypatch.setattr(os, "mkdir", refuse)
 
 
-GNU_TAR_WITHOUT_XZ = sys.platform == "linux" and not shutil.which("xz")
-NEEDS_XZ = pytest.mark.skipif(GNU_TAR_WITHOUT_XZ, reason="needs xz (apt install xz-utils)")
+@pytest.fixture
+def xz(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+    """GNU tar decompresses with the program xz, which a minimal system lacks."""
+    if not shutil.which("xz"):
+        program = tmp_path_factory.mktemp("bin") / "xz"
+        code = "import lzma, sys; sys.stdout.buffer.write(lzma.decompress(sys.stdin.buffer.read()))"
+        program.write_text(f"#!/bin/sh\nexec '{sys.executable}' -c '{code}'\n")
+        program.chmod(0o755)
+        monkeypatch.setenv("PATH", str(program.parent), prepend=os.pathsep)
 
 
-@pytest.mark.parametrize("has_lzma", [True, pytest.param(False, marks=NEEDS_XZ)])
+@pytest.mark.usefixtures("xz")
+@pytest.mark.parametrize("has_lzma", [True, False])
 def test_the_first_start_unpacks_over_installed_files(
     installed: Path, monkeypatch: pytest.MonkeyPatch, has_lzma: bool
 ) -> None:
