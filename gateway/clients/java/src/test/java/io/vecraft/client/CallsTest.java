@@ -163,7 +163,7 @@ class CallsTest {
   @Test
   void aLongerTimeoutIsAlsoThatOfTheServer() {
     try (MockServer server = new MockServer(ok(RECORD))) {
-      for (long seconds : List.of(29, 30, 120, 1_000_000)) {
+      for (long seconds : List.of(1, 30, 120, 1_000_000)) {
         try (VecraftClient client = server.builder().timeout(Duration.ofSeconds(seconds)).build()) {
           client.get("c", "a");
         }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,33 +67,22 @@ class SlowEmbeddingTest {
         {"operations": [{"upsert": [{"id": "a", "text": "a"}]},
           {"upsert": [{"id": "b", "text": "b"}, {"id": "c", "text": "c"}, {"id": "d", "text": "d"}]}]}
         """;
-    // On a busy machine an answer may come too late, and then its texts are rightly sent again.
-    // Only the call for d alone shows that the server has the other vectors.
-    var finished = new AtomicInteger(-1);
-    service.answers =
-        texts -> {
-          if (texts.equals(List.of("d"))) {
-            finished.compareAndSet(-1, service.embedded.size());
-          }
-          return !texts.contains("d");
-        };
+    service.answers = texts -> !texts.contains("d");
     String path = C + "kept/vectors/batch";
     boolean progress = false;
     JsonNode error;
     do {
       error = json(http.send("POST", path, body, HURRIED)).path("error");
       progress |= error.path("progress").asBoolean();
-    } while (error.has("progress") || finished.get() < 0);
+    } while (error.has("progress") || service.embedded.size() < 3);
     assertThat(progress).isTrue();
 
     service.answers = _ -> true;
     assertThat(http.send("POST", path, body).status()).isEqualTo(200);
-    assertThat(service.embedded.stream().distinct()).containsExactly("a", "b", "c", "d");
-    assertThat(service.embedded.stream().skip(finished.get())).containsExactly("d");
-    // Nothing is kept of a request that has succeeded.
-    service.embedded.clear();
-    assertThat(http.send("POST", path, body).status()).isEqualTo(200);
     assertThat(service.embedded).containsExactly("a", "b", "c", "d");
+    // Nothing is kept of a request that has succeeded.
+    assertThat(http.send("POST", path, body).status()).isEqualTo(200);
+    assertThat(service.embedded).hasSize(8);
   }
 
   @ParameterizedTest
