@@ -38,7 +38,7 @@ NODE = """
 echo node >>nodes; touch "$VECRAFT_SHARED_NODE/ready"
 while [ -f "$VECRAFT_SHARED_NODE/ready" ]; do sleep 0.05; done
 """
-# The time stands still, unless a suite writes another number of minutes into this file.
+# The time does not advance, unless a suite writes another number of minutes into this file.
 FAKE_CLOCK = """from pathlib import Path
 def now():
     file = Path(__file__).parents[2] / "target/minutes"

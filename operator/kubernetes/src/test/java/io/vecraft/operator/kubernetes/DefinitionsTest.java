@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What an API server makes of a corpus of resources. The first line of an invalid one says what the
- * refusal must tell. No operator works on them.
+ * refusal must name. No operator works on them.
  */
 @Tag("kubernetes")
 @ExtendWith(OneNode.Given.class)
