@@ -100,12 +100,19 @@ def install_locked(name: str, folder: Path) -> None:
         shutil.rmtree(part, ignore_errors=True)
 
 
-if __name__ == "__main__":
+def main() -> int:
     step = install_locked if "--locked" in sys.argv else install
     try:
         step(sys.argv[1], Path(sys.argv[2]))
     except KeyboardInterrupt:
-        sys.exit(130)
+        return 130
     except Exception as failure:
         # The exceptions of rattler have no common base class.
-        sys.exit(str(failure).strip())
+        print(str(failure).strip(), file=sys.stderr, flush=True)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    # A thread of rattler can still be inside the interpreter, and would crash its shutdown.
+    os._exit(main())
