@@ -67,8 +67,13 @@ class SlowEmbeddingTest {
         {"operations": [{"upsert": [{"id": "a", "text": "a"}]},
           {"upsert": [{"id": "b", "text": "b"}, {"id": "c", "text": "c"}, {"id": "d", "text": "d"}]}]}
         """;
-    service.answers = texts -> !texts.contains("d");
     String path = C + "kept/vectors/batch";
+    // Loading the classes of this route must not use up the deadline of the hurried requests.
+    String first = "{\"operations\": [{\"upsert\": [{\"id\": \"z\", \"text\": \"z\"}]}]}";
+    assertThat(http.send("POST", path, first).status()).isEqualTo(200);
+    service.embedded.clear();
+
+    service.answers = texts -> !texts.contains("d");
     boolean progress = false;
     JsonNode error;
     do {
