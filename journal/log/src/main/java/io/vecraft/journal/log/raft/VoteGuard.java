@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -76,7 +77,12 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
   @Override
   public NettyServerBuilder customize(
       NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-    return builder.intercept(this).addServices(services);
+    return builder
+        .keepAliveTime(ReplicaCalls.PING_AFTER_S, TimeUnit.SECONDS)
+        .keepAliveTimeout(ReplicaCalls.PING_TIMEOUT_S, TimeUnit.SECONDS)
+        .permitKeepAliveTime(ReplicaCalls.PING_TIMEOUT_S, TimeUnit.SECONDS)
+        .intercept(this)
+        .addServices(services);
   }
 
   @Override
