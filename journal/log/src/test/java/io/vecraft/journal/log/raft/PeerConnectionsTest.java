@@ -3,16 +3,17 @@ package io.vecraft.journal.log.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vecraft.hooks.VanishingProxy;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.Appends;
 import io.vecraft.journal.log.Proposal;
 import io.vecraft.journal.log.partition.PartitionSettings;
 import io.vecraft.proto.journal.Append;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,12 +40,16 @@ final class PeerConnectionsTest {
 
   @Test
   @Tag("ci_tier")
-  void aVoterWhoseMachineHadVanishedIsReachedAgain() {
-    var relays = new ConcurrentHashMap<String, Relay>();
-    UnaryOperator<RaftMember> route =
-        member -> relays.computeIfAbsent(member.id(), _ -> new Relay(member)).member();
-    try (var cluster =
-        new RaftCluster(directory, List.of(SETTINGS), RaftCluster.STEADY, 3, route)) {
+  void aVoterWhoseMachineHadVanishedIsReachedAgain() throws IOException {
+    try (var proxy = new VanishingProxy(0);
+        var cluster =
+            new RaftCluster(
+                directory,
+                List.of(SETTINGS),
+                RaftCluster.STEADY,
+                3,
+                m -> m.id().equals("c") ? new RaftMember("c", m.host(), proxy.port()) : m)) {
+      proxy.forwardTo(cluster.member("c").port());
       List.of("a", "b").forEach(cluster::start);
       append(cluster, Appends.open(1, 0));
       cluster.start("c");
@@ -52,20 +57,17 @@ final class PeerConnectionsTest {
       awaitConnected(cluster.node("a"), "b", "c");
       awaitConnected(cluster.node("b"), "a", "c");
 
-      relays.get("c").vanish();
+      proxy.vanish();
       cluster.stop("c");
       append(cluster, Appends.write("meanwhile", 1, 0));
       awaitConnected(cluster.node("a"), "b");
       awaitConnected(cluster.node("b"), "a");
-      relays.get("c").replace();
       cluster.start("c");
       awaitOffset(cluster, 2);
       // The other follower needs its connection for the next election.
       awaitConnected(cluster.node("a"), "b", "c");
       awaitConnected(cluster.node("b"), "a", "c");
       assertThat(cluster.fatal).isEmpty();
-    } finally {
-      relays.values().forEach(Relay::close);
     }
   }
 
