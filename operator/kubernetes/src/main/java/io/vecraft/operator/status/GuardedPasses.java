@@ -19,6 +19,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.common.HasConditions;
+import java.net.HttpURLConnection;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 public class GuardedPasses<R extends CustomResource<?, ?>> implements Reconciler<R> {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final String READY = "Ready";
+  private static final int TOO_MANY_REQUESTS = 429;
 
   private final Reconciler<R> passes;
   private final Clock clock;
@@ -87,7 +89,10 @@ public class GuardedPasses<R extends CustomResource<?, ?>> implements Reconciler
           .create();
       return false;
     } catch (KubernetesClientException e) {
-      if (e.getStatus() == null) {
+      // A server that is overloaded or has failed may not have looked at the namespace.
+      if (e.getStatus() == null
+          || e.getCode() == TOO_MANY_REQUESTS
+          || e.getCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
         throw e;
       }
       return Stream.ofNullable(e.getStatus().getDetails())

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -37,6 +38,9 @@ public final class FakeKubernetes implements AutoCloseable {
 
   /** Requests that write, such as {@code DELETE /api/v1/...}; guarded by this. */
   private final List<String> writes = new ArrayList<>();
+
+  /** The answer to creations, if they are refused; guarded by this. */
+  private Optional<ObjectNode> refusal = Optional.empty();
 
   public FakeKubernetes() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -64,6 +68,14 @@ public final class FakeKubernetes implements AutoCloseable {
 
   public synchronized void put(String path, String json) throws IOException {
     objects.put(path, (ObjectNode) JSON.readTree(json));
+  }
+
+  /** Refuses all creations from now on, with an HTTP status and the reason of a cause. */
+  public synchronized void refuseCreations(int code, String cause) {
+    ObjectNode status =
+        JSON.createObjectNode().put("kind", "Status").put("status", "Failure").put("code", code);
+    status.putObject("details").putArray("causes").addObject().put("reason", cause);
+    refusal = Optional.of(status);
   }
 
   /** Objects whose path contains a text. */
@@ -154,6 +166,10 @@ public final class FakeKubernetes implements AutoCloseable {
         }
       }
       case "POST" -> {
+        if (refusal.isPresent()) {
+          answer(exchange, refusal.get().path("code").asInt(), refusal.get());
+          return;
+        }
         ObjectNode created = (ObjectNode) JSON.readTree(body);
         String name = created.path("metadata").path("name").asText("generated-" + objects.size());
         objects.put(path + "/" + name, created);
