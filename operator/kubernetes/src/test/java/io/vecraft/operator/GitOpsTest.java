@@ -67,6 +67,15 @@ class GitOpsTest {
   }
 
   @Test
+  void argoPrunesAfterItHasApplied() throws IOException {
+    assertThat(
+            document("argocd.yaml", "Application", "vecraft-clusters")
+                .at("/spec/syncPolicy/syncOptions"))
+        .extracting(JsonNode::asText)
+        .contains("PruneLast=true");
+  }
+
+  @Test
   void bothKnowEveryKind() throws IOException {
     ConfigMap settings =
         JSON.treeToValue(documents("argocd-health.yaml").getFirst(), ConfigMap.class);
