@@ -196,7 +196,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
         Step.SECRETS, () -> missingSecret(resource, pass.client).ifPresent(pass.findings::add));
     pass.run(Step.ZONES, () -> zones.annotate(pass.sets, pass::allPods, pass.client));
     boolean paused = resource.getSpec().paused();
-    var objects = new ObjectsStep(resource, context, pass.trials, clock);
+    var objects = new ObjectsStep(pass);
     Progress progress =
         paused
             ? Progress.NONE

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.IndexedResourceCache;
+import io.vecraft.operator.apply.Labels;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An API server that keeps objects by their path, without controllers, validation or watches. A
@@ -156,7 +158,8 @@ public final class FakeKubernetes implements AutoCloseable {
           list.putObject("metadata");
           var items = list.putArray("items");
           objects.forEach((key, value) -> {
-            if (key.matches(java.util.regex.Pattern.quote(path) + "/[^/]+")) {
+            if (key.matches(java.util.regex.Pattern.quote(path) + "/[^/]+")
+                && isSelected(value, exchange.getRequestURI().getQuery())) {
               items.add(value);
             }
           });
@@ -205,6 +208,15 @@ public final class FakeKubernetes implements AutoCloseable {
       }
       default -> missing(exchange);
     }
+  }
+
+  /** Of all labels, a list selects only by the component, and objects without one always match. */
+  private static boolean isSelected(JsonNode object, @Nullable String query) {
+    JsonNode component = object.at("/metadata/labels").path(Labels.COMPONENT);
+    return component.isMissingNode()
+        || query == null
+        || !query.contains(Labels.COMPONENT)
+        || (query + ",").contains(Labels.COMPONENT + "=" + component.asText() + ",");
   }
 
   private static void merge(ObjectNode into, ObjectNode patch) {
