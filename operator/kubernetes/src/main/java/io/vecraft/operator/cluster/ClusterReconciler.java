@@ -254,7 +254,8 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   private Optional<ClusterStatus> stop(ClusterPass pass) {
     List<HasMetadata> workloads =
         Stream.<HasMetadata>concat(
-                pass.context.getSecondaryResourcesAsStream(StatefulSet.class),
+                // The sets that the other steps see: a stopped one must not pass for a small one.
+                pass.sets.values().stream(),
                 pass.context.getSecondaryResourcesAsStream(Deployment.class))
             .toList();
     return pass.resource.getSpec().paused() || shutdown.hasBegun()
@@ -353,7 +354,9 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
                   Gateways.of(
                       client, resource, "kubernetes/" + names.namespace() + "/" + names.cluster());
               return gateway.isPresent()
-                  ? Optional.of(NodeReport.of(gateway.get().cluster(), names))
+                  ? Optional.of(
+                      NodeReport.of(
+                          gateway.get(), names, reports.last(names.uid()).orElse(NodeReport.NONE)))
                   : Optional.empty();
             },
             () -> changes.propagateEvent(ResourceID.fromResource(resource)))

@@ -45,6 +45,7 @@ public final class Events {
           "Owned",
           "Refused",
           "ReplacingMember",
+          "ShardUnavailable",
           "SnapshotMissing",
           "Unreachable",
           "VolumeTooSmall");

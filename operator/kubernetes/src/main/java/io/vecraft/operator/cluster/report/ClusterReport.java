@@ -362,7 +362,15 @@ public final class ClusterReport {
           waiting.refused() ? "DrainRefused" : "Emptying",
           waiting.message());
     } else {
-      each(names, observed.storages(), observed).add("StorageReady", areas);
+      Area nodes = each(names, observed.storages(), observed);
+      observed
+          .report()
+          .shards()
+          .problem()
+          .filter(_ -> nodes.ready)
+          .map(problem -> new Area(false, "ShardUnavailable", problem))
+          .orElse(nodes)
+          .add("StorageReady", areas);
     }
     stateless(names.of(Component.QUERY), observed).add("QueryReady", areas);
     stateless(names.of(Component.GATEWAY), observed).add("GatewayReady", areas);
