@@ -42,6 +42,7 @@ import io.vecraft.operator.cluster.report.ClusterReport.Observed;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
 import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.report.GatewayPolls;
+import io.vecraft.operator.cluster.report.LostJournal;
 import io.vecraft.operator.cluster.report.NodeReport;
 import io.vecraft.operator.cluster.report.Troubles;
 import io.vecraft.operator.cluster.rollout.RollStep;
@@ -308,7 +309,8 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       ClusterPass pass, Observed observed, TrustStep.Trust trust) {
     VecraftCluster resource = pass.resource;
     ClusterStatus status = ClusterReport.of(resource, pass.names, observed, clock);
-    Optional<PodTrouble> trouble = isReady(status) ? Optional.empty() : trouble(pass, observed);
+    Optional<PodTrouble> trouble =
+        isReady(status) ? Optional.empty() : trouble(pass, observed, status);
     if (trouble.isPresent()) {
       status = ClusterReport.of(resource, pass.names, observed.with(trouble.get()), clock);
     }
@@ -368,16 +370,30 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   }
 
   /** Why Pods are not ready; empty where that is unknown or the API server does not respond. */
-  private static Optional<PodTrouble> trouble(ClusterPass pass, Observed observed) {
+  private static Optional<PodTrouble> trouble(
+      ClusterPass pass, Observed observed, ClusterStatus status) {
     ClusterNames names = pass.names;
     try {
-      return new Troubles(
-              pass::pods, object -> Troubles.events(pass.client, names.namespace(), object))
-          .first(observed.groups(), names, observed.statefulSets(), observed.deployments())
-          // A member without data ends after each start, until it is replaced.
-          .filter(found ->
-              !found.reason().equals("Crashing")
-                  || observed.replaced().filter(found.message()::contains).isEmpty());
+      Optional<PodTrouble> trouble =
+          new Troubles(
+                  pass::pods, object -> Troubles.events(pass.client, names.namespace(), object))
+              .first(observed.groups(), names, observed.statefulSets(), observed.deployments())
+              // A member without data ends after each start, until it is replaced.
+              .filter(found ->
+                  !found.reason().equals("Crashing")
+                      || observed.replaced().filter(found.message()::contains).isEmpty());
+      // A lost journal explains why processes end, but not why a Pod cannot start.
+      return status
+          .condition(ClusterReport.READY)
+          .filter(ready -> ClusterReport.isOverdue(ready, pass.clock))
+          .filter(_ -> trouble.filter(found -> !found.reason().equals("Crashing")).isEmpty())
+          .flatMap(_ ->
+              LostJournal.of(
+                  pass.resource.getSpec(),
+                  names,
+                  pass.owned(JournalPartition.class).values(),
+                  pass::claims))
+          .or(() -> trouble);
     } catch (KubernetesClientException e) {
       LOG.warn("{}/{}: Pods cannot be read", names.namespace(), names.cluster(), e);
       return Optional.empty();

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -206,21 +205,28 @@ public final class ClusterReport {
    * The causes that no reason of a condition shows. A missing Secret explains the trouble of Pods.
    */
   private static void stall(Observed observed, Conditions conditions, Clock clock) {
-    Predicate<ConditionState> isOld =
-        c ->
-            !c.holds()
-                && Instant.parse(c.lastTransitionTime()).plus(PATIENCE).isBefore(clock.instant());
     observed
         .trouble()
         .filter(_ -> observed.findings().stream().noneMatch(found -> found.type().equals(ARCHIVE)))
-        .filter(trouble -> !trouble.mayPass() || isOld.test(conditions.list().getFirst()))
+        .filter(trouble -> !trouble.mayPass() || isOverdue(conditions.list().getFirst(), clock))
         .or(() ->
             conditions.list().stream()
-                .filter(c -> c.type().equals(VOLUMES) && isOld.test(c))
+                .filter(c -> c.type().equals(VOLUMES) || isLeaderless(c))
+                .filter(c -> isOverdue(c, clock))
                 .findFirst()
                 .map(c -> new PodTrouble(c.reason(), c.message())))
         .ifPresent(
             trouble -> conditions.add(Verdict.STALLED, true, trouble.reason(), trouble.message()));
+  }
+
+  private static boolean isLeaderless(ConditionState condition) {
+    return condition.type().equals("JournalReady") && condition.reason().equals("NoLeader");
+  }
+
+  /** Whether a condition has failed for longer than it takes a cluster to recover by itself. */
+  public static boolean isOverdue(ConditionState condition, Clock clock) {
+    return !condition.holds()
+        && Instant.parse(condition.lastTransitionTime()).plus(PATIENCE).isBefore(clock.instant());
   }
 
   /** The status while a cluster stops, is stopped, or gets its Pods back. */
