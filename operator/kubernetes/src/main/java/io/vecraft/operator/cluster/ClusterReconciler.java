@@ -27,7 +27,6 @@ import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.WorkloadSteps.Progress;
 import io.vecraft.operator.cluster.controller.ControlStep;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
-import io.vecraft.operator.cluster.journal.JournalArchive;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.journal.PartitionLeaders;
 import io.vecraft.operator.cluster.layout.ClusterNames;
@@ -40,7 +39,6 @@ import io.vecraft.operator.cluster.report.ClusterEvents;
 import io.vecraft.operator.cluster.report.ClusterReport;
 import io.vecraft.operator.cluster.report.ClusterReport.Observed;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
-import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.report.GatewayPolls;
 import io.vecraft.operator.cluster.report.LostJournal;
 import io.vecraft.operator.cluster.report.NodeReport;
@@ -80,6 +78,7 @@ import org.slf4j.LoggerFactory;
  *       TrustStep}). Pods require roles in certificates once all have one ({@code
  *       RoleRequirement}).
  *   <li>A stop, or the start after it, takes the place of all further steps ({@link StopStep}).
+ *   <li>What will stop the cluster sooner or later is found ({@link Checks}).
  *   <li>Volumes, etcd, storage nodes, objects and partitions ({@link WorkloadSteps}).
  *   <li>Control: the operator hosts the controller where configured, also of a paused cluster
  *       ({@link ControlStep}).
@@ -193,8 +192,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       ClusterEvents.write(resource, stop.get(), Optional.empty(), pass.events);
       return report(resource, stop.get(), false);
     }
-    pass.run(
-        Step.SECRETS, () -> missingSecret(resource, pass.client).ifPresent(pass.findings::add));
+    Checks.run(pass, zones);
     pass.run(Step.ZONES, () -> zones.annotate(pass.sets, pass::allPods, pass.client));
     boolean paused = resource.getSpec().paused();
     var objects = new ObjectsStep(pass);
@@ -334,17 +332,6 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             || keyless
             || status.database() == null
             || status.condition(ClusterReport.ARCHIVE).filter(c -> !c.holds()).isPresent());
-  }
-
-  /** The Secrets of a restore are needed only until the cluster has been ready once. */
-  private static Optional<Finding> missingSecret(VecraftCluster resource, KubernetesClient client) {
-    JournalArchive archive = JournalArchive.of(resource.getSpec());
-    boolean exists = resource.getStatus() != null && resource.getStatus().version() != null;
-    return (exists ? archive.withoutRestore() : archive)
-        .missingSecret(name ->
-            client.secrets().inNamespace(resource.getMetadata().getNamespace()).withName(name).get()
-                != null)
-        .map(message -> new Finding(ClusterReport.ARCHIVE, false, "SecretMissing", message));
   }
 
   private NodeReport report(VecraftCluster resource, ClusterNames names, KubernetesClient client) {

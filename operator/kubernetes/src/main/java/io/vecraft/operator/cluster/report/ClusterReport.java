@@ -53,7 +53,7 @@ public final class ClusterReport {
   static final String NOT_READY = "NotReady";
 
   /** Conditions that do not make a cluster unready. */
-  private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE);
+  private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE, Spread.TYPE);
 
   /** Conditions that only describe. */
   private static final Set<String> REMARKS = Set.of(PAUSED, DatabaseReport.RESTORED);
