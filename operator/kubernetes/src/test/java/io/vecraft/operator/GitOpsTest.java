@@ -110,6 +110,7 @@ class GitOpsTest {
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Rolling","message":"m"}]}} | Progressing
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Failed","message":"m"},{"type":"Stalled","status":"True","reason":"Failed","message":"m"}]}} | Degraded
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"True","reason":"Ready","message":"m"},{"type":"Reconciling","status":"True","reason":"Behind","message":"m"}]}} | Progressing
+          {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Stopped","message":"m"}]}} | Suspended
           {"metadata":{"generation":1},"status":{"observedGeneration":-1}} | Progressing
           """)
   void argoSaysHowAResourceIs(String resource, String health) throws IOException {

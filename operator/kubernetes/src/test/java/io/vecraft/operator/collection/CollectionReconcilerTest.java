@@ -223,4 +223,22 @@ class CollectionReconcilerTest {
     assertThat(deleteOld(60).isRemoveFinalizer()).isTrue();
     assertThat(writes()).containsExactly("DELETE");
   }
+
+  @Test
+  void aResourceThatChangesWhileItsClusterIsStoppedSaysSo() throws Exception {
+    pass(old);
+    cluster(", \"stopped\": true");
+    assertThat(pass(old).isNoUpdate()).isTrue();
+    assertThat(ready(old).holds()).isTrue();
+
+    old.getMetadata().setGeneration(2L);
+    pass(old);
+    assertThat(ready(old).holds()).isFalse();
+    assertThat(ready(old).reason()).isEqualTo("Stopped");
+    assertThat(pass(old).isNoUpdate()).isTrue();
+
+    cluster("");
+    pass(old);
+    assertThat(ready(old).holds()).isTrue();
+  }
 }
