@@ -51,7 +51,8 @@ public final class Events {
           "VolumeTooSmall");
 
   /** Reasons that announce a later failure, and so count from the first time that they appear. */
-  private static final Set<String> RISKS = Set.of("MajorityInOneZone", "MajorityOnOneNode");
+  private static final Set<String> RISKS =
+      Set.of("CertificateExpiring", "MajorityInOneZone", "MajorityOnOneNode", "ReferenceMissing");
 
   private final KubernetesClient client;
   private final Clock clock;
