@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.IndexedResourceCache;
 import io.vecraft.operator.apply.Labels;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class FakeKubernetes implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** Shared, because a new one inspects all classes of the model again, which is slow. */
+  static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
+
   private final HttpServer server;
   private final KubernetesClient client;
 
@@ -50,6 +54,7 @@ public final class FakeKubernetes implements AutoCloseable {
     server.start();
     client =
         new KubernetesClientBuilder()
+            .withKubernetesSerialization(SERIALIZATION)
             .withConfig(
                 new ConfigBuilder()
                     .withAutoConfigure(false)

@@ -3,7 +3,6 @@ package io.vecraft.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.SecretBuilder;
-import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.vecraft.crd.cluster.ClusterStatus;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.operator.pki.Authority;
@@ -46,7 +45,7 @@ class GivenSecretsTest {
             name, Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
     main.kubernetes.put(
         "/api/v1/namespaces/data/secrets/my-own",
-        new KubernetesSerialization().asJson(secret.build()));
+        FakeKubernetes.SERIALIZATION.asJson(secret.build()));
   }
 
   private void give(KeyAndCertificate pair) throws IOException {

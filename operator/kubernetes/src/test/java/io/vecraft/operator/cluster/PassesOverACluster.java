@@ -2,7 +2,6 @@ package io.vecraft.operator.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.vecraft.crd.cluster.ClusterStatus;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.control.ControllerSupervisors;
@@ -37,16 +36,15 @@ final class PassesOverACluster implements AutoCloseable {
   /** Runs a pass with these fields of the specification and the status of the previous pass. */
   ClusterStatus pass(String spec) {
     VecraftCluster cluster =
-        new KubernetesSerialization()
-            .unmarshal(
-                """
-                apiVersion: vecraft.io/v1alpha1
-                kind: VecraftCluster
-                metadata: {name: main, namespace: data, uid: u1, generation: 1}
-                spec: {%s}
-                """
-                    .formatted(spec),
-                VecraftCluster.class);
+        FakeKubernetes.SERIALIZATION.unmarshal(
+            """
+            apiVersion: vecraft.io/v1alpha1
+            kind: VecraftCluster
+            metadata: {name: main, namespace: data, uid: u1, generation: 1}
+            spec: {%s}
+            """
+                .formatted(spec),
+            VecraftCluster.class);
     // Without an endpoint, the operator calls no gateway.
     status.ifPresent(last ->
         cluster.setStatus(
@@ -71,8 +69,7 @@ final class PassesOverACluster implements AutoCloseable {
 
   /** Stores an object that is given as YAML. */
   void put(String path, String yaml) throws IOException {
-    var text = new KubernetesSerialization();
-    kubernetes.put(path, text.unmarshal(yaml, JsonNode.class).toString());
+    kubernetes.put(path, FakeKubernetes.SERIALIZATION.unmarshal(yaml, JsonNode.class).toString());
   }
 
   /** Stores the bound claim of a Pod. */

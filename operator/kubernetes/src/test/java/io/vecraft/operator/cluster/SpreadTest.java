@@ -3,7 +3,6 @@ package io.vecraft.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.vecraft.crd.common.ConditionState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,9 +84,8 @@ class SpreadTest {
   @Test
   void theExampleForProductionRequestsMemoryAndSeparatesItsQuorums() throws IOException {
     JsonNode example =
-        new KubernetesSerialization()
-            .unmarshal(
-                Files.readString(Path.of("../../charts/examples/production.yaml")), JsonNode.class);
+        FakeKubernetes.SERIALIZATION.unmarshal(
+            Files.readString(Path.of("../../charts/examples/production.yaml")), JsonNode.class);
     String spec = example.path("spec").toString();
     main.kubernetes.remove("/apis/apps/");
 
