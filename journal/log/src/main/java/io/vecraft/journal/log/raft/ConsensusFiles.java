@@ -68,7 +68,6 @@ final class ConsensusFiles {
     }
     files.syncDirectory(current);
     files.syncDirectory(root);
-    files.syncDirectory(root.resolve("..").normalize());
   }
 
   /**

@@ -134,7 +134,6 @@ public final class RaftNode implements AutoCloseable {
     try {
       checkPort(config.self());
       files.makeDirectories(config.directory());
-      files.syncDirectory(config.directory().resolve("..").normalize());
       // A server adds the groups that it finds, without their members. It finds none: we add them.
       RatisSettings.storeIn(properties, config.directory().resolve("none"));
       RaftServer server =

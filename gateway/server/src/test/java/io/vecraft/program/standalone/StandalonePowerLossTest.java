@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The power is cut before each step of the first start of a single node, and of its restore. */
 @Tag("ci_tier")
-class PowerLossTest {
+class StandalonePowerLossTest {
   private static final String DATA = "new/data";
 
   @TempDir Path directory;
