@@ -172,7 +172,8 @@ final class ReplicaMachine extends BaseStateMachine {
           from.id());
     }
     AppliedPosition position = replica.fetch(from);
-    if (position.getIndex() + 1 < firstAvailable.getIndex()) {
+    // CopyBound may have added an entry.
+    if (position.getIndex() + 2 < firstAvailable.getIndex()) {
       throw new IOException("the copied files end at entry " + position.getIndex());
     }
     return TermIndex.valueOf(position.getTerm(), position.getIndex());

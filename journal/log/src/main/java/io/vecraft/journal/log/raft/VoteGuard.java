@@ -142,6 +142,11 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
         } else {
           append(entries, () -> super.onMessage(bounded));
         }
+      } else if (message instanceof InstallSnapshotRequestProto notification
+          && opened.get(group(request)) instanceof AppendGate gate) {
+        @SuppressWarnings("unchecked") // It has the type of the message.
+        Q bounded = (Q) CopyBound.apply(notification, gate.committed());
+        super.onMessage(bounded);
       } else {
         super.onMessage(message);
       }

@@ -67,6 +67,10 @@ final class StalledReplicaTest {
     await().atMost(PATIENCE).until(() -> log(id).committed().position().offset() == offset);
   }
 
+  private static long firstEntry(RaftLog log) {
+    return log.division().getRaftLog().getStartIndex();
+  }
+
   private void letLead(String id) {
     while (cluster.leader(PARTITION) != log(id)) {
       cluster.leader(PARTITION).transferLeadership(Optional.of(id)).exceptionally(_ -> null).join();
@@ -127,6 +131,23 @@ final class StalledReplicaTest {
   }
 
   @Test
+  void aReplicaThatStoppedWhereTheLeadersLogBeginsCatchesUp() {
+    open(
+        config -> RaftCluster.STEADY.apply(config.withCheckpoint(20_000, 5).withLogBytes(8 << 10)));
+    letLead("c");
+    RaftLog stopped = log("c");
+    cluster.stop("c");
+    int records = 1;
+    while (firstEntry(cluster.leader(PARTITION)) <= stopped.last().index()) {
+      append(Appends.write("w" + records++, 1, 0));
+    }
+    assertThat(firstEntry(cluster.leader(PARTITION))).isEqualTo(stopped.last().index() + 1);
+    cluster.start("c");
+    awaitOffset("c", records);
+    assertThat(cluster.fatal).isEmpty();
+  }
+
+  @Test
   void aCopyIsInstalledAlthoughTheNewLeaderNeedsNone() throws Exception {
     open(config ->
         RaftCluster.STEADY.apply(
@@ -137,8 +158,8 @@ final class StalledReplicaTest {
     letLead("a");
     cluster.stop("c");
     appendMuch(40);
-    assertThat(cluster.firstEntry("a")).isGreaterThan(10);
-    assertThat(cluster.firstEntry("b")).isZero();
+    assertThat(firstEntry(log("a"))).isGreaterThan(10);
+    assertThat(firstEntry(log("b"))).isZero();
     letLead("a");
 
     var copying = new CountDownLatch(1);
