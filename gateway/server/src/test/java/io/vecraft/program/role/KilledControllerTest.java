@@ -1,6 +1,7 @@
 package io.vecraft.program.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -20,11 +21,13 @@ import io.vecraft.proto.journal.CreateCollection;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.DescribeReplicasRequest;
 import io.vecraft.proto.journal.JournalAdminServiceGrpc;
+import io.vecraft.proto.journal.JournalServiceGrpc;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionReplicas;
 import io.vecraft.proto.journal.SetNodeLeaving;
 import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.TailRequest;
 import io.vecraft.proto.journal.WantPartitionIn;
 import io.vecraft.proto.journal.WantShardIn;
 import java.nio.file.Path;
@@ -71,6 +74,18 @@ class KilledControllerTest {
     assertThat(steps).filteredOn(step -> step.startsWith("seal")).hasSize(3);
     assertThat(steps).filteredOn(step -> step.startsWith("install")).hasSize(3);
     assertThat(steps).contains("record");
+  }
+
+  /** A controller that followed SYSTEM there would never learn of the former members. */
+  @Test
+  void aSpareRefusesATail() throws Exception {
+    start(List.of("j1"));
+    nodes.start(SPARE);
+    var tail =
+        JournalServiceGrpc.newBlockingStub(channels.to(nodes.address(SPARE)))
+            .withDeadlineAfter(PATIENCE)
+            .tail(TailRequest.newBuilder().setPartition(Partitions.SYSTEM).build());
+    assertThatThrownBy(tail::next).hasMessageContaining("no member of partition");
   }
 
   @Test
