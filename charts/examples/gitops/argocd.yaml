@@ -36,8 +36,7 @@ spec:
   syncPolicy:
     # A pruned resource keeps its data, unless its deletionPolicy is Delete.
     automated: {prune: true, selfHeal: true}
-    # With PruneLast, a renamed resource exists before its predecessor is deleted.
-    syncOptions: [CreateNamespace=true, ServerSideApply=true, PruneLast=true]
+    syncOptions: [CreateNamespace=true, ServerSideApply=true]
     retry:
       # While Argo CD retries a commit, it applies no later one.
       limit: 5

@@ -1,7 +1,4 @@
-/**
- * What JUnit loads in every run of tests, whether Maven, an IDE or {@code e2e/run} starts it, and a
- * simulated disk for the tests of all modules.
- */
+/** What JUnit loads in every run of tests, whether Maven, an IDE or {@code e2e/run} starts it. */
 @NullMarked
 package io.vecraft.hooks;
 

@@ -3,6 +3,7 @@ package io.vecraft.common;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -16,10 +17,10 @@ public final class HeldDirectory implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Opens a directory, which is created durably if it does not exist. */
+  /** Opens a directory, which is made if it does not exist. */
   public static HeldDirectory open(Path path) {
     try {
-      DurableFiles.createDirectories(path);
+      Files.createDirectories(path);
       return new HeldDirectory(
           FileIdentity.of(path), FileChannel.open(path, StandardOpenOption.READ));
     } catch (IOException e) {

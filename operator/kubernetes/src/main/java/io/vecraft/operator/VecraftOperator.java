@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.prometheus.client.CollectorRegistry;
@@ -112,7 +113,7 @@ public final class VecraftOperator implements AutoCloseable {
     }
   }
 
-  private void configure(
+  private static void configure(
       ConfigurationServiceOverrider configuration,
       KubernetesClient client,
       OperatorSettings settings) {
@@ -131,14 +132,7 @@ public final class VecraftOperator implements AutoCloseable {
         .leaderNamespace()
         .ifPresent(namespace ->
             configuration.withLeaderElectionConfiguration(
-                OperatorLease.of(
-                    namespace, settings.namespaces(), shutdown, VecraftOperator::leaseIsLost)));
-  }
-
-  /** Another operator may already be working, so no pass may continue. */
-  private static void leaseIsLost() {
-    Threads.halt(
-        "the operator has lost its lease", new IllegalStateException("it was not renewed in time"));
+                new LeaderElectionConfiguration(Labels.OPERATOR, namespace)));
   }
 
   private <R extends CustomResource<?, ?>> void register(String name, Reconciler<R> passes) {

@@ -215,7 +215,7 @@ final class Connection implements AutoCloseable {
         response = open(client, request, credential.after(known.get()));
       }
       if (response.statusCode() < 400) {
-        return new WatchedStream(response.body(), this);
+        return response.body();
       }
       try (InputStream body = response.body()) {
         throw Failure.of(response.statusCode(), body.readAllBytes(), "").exception();

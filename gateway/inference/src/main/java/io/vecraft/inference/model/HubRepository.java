@@ -2,7 +2,6 @@ package io.vecraft.inference.model;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.common.hash.Funnels;
@@ -285,14 +284,12 @@ final class HubRepository implements Repository {
     return mark(kind, path).filter(Files::exists).isPresent();
   }
 
-  /** Neither other processes nor a start after a loss of power see a part of the content. */
+  /** Other processes never see a part of the content. */
   private void remember(Path file, String content) {
     try {
       Path part = withFolder(root.resolve(PRIVATE, UUID.randomUUID() + ".incomplete"));
       Files.move(
-          Files.writeString(part, content, CREATE, WRITE, SYNC),
-          withFolder(file),
-          StandardCopyOption.ATOMIC_MOVE);
+          Files.writeString(part, content), withFolder(file), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       LOG.debug("{} cannot be written, so the next start asks the hub again", file, e);
     }
@@ -374,13 +371,7 @@ final class HubRepository implements Repository {
     try (FileChannel channel = FileChannel.open(part, CREATE, WRITE)) {
       progress.at(shown, channel.size(), entry.bytes());
       client.download(url, part, entry.bytes(), bytes -> progress.at(shown, bytes, entry.bytes()));
-      try {
-        channel.force(true);
-      } catch (IOException e) {
-        // No later sync writes these pages, so the download must not be resumed.
-        Files.delete(part);
-        throw e;
-      }
+      channel.force(true);
     }
     if (!isIntact(part, entry)) {
       Files.delete(part);

@@ -1,6 +1,5 @@
 package io.vecraft.program.recovery;
 
-import io.vecraft.common.DurableFiles;
 import io.vecraft.program.assembly.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,10 +57,7 @@ public final class ScratchDirectory implements AutoCloseable {
         removeUnused(folder);
       }
       try (Stream<Path> files = Files.list(folder)) {
-        List<Path> found = files.filter(Files::isDirectory).sorted().toList();
-        // An erasure relies on what was not found staying deleted.
-        DurableFiles.syncFolder(folder);
-        return found;
+        return files.filter(Files::isDirectory).sorted().toList();
       }
     } catch (IOException e) {
       if (Files.notExists(folder)) {

@@ -169,7 +169,7 @@ public final class JournalProcess implements AutoCloseable {
     }
   }
 
-  static JournalProcess assemble(Node node, Settings settings) {
+  private static JournalProcess assemble(Node node, Settings settings) {
     Path directory = settings.directory();
     Optional<ClusterIdentity> own = ClusterIdentity.read(directory);
     ClusterRecord cluster = establish(node, settings, own);
@@ -269,13 +269,9 @@ public final class JournalProcess implements AutoCloseable {
     return cluster.getClockEpoch() == FIRST_EPOCH && isNamed(cluster, id);
   }
 
-  /**
-   * What it has is of no use any more: others have gone on without it. In a smaller group than
-   * three they cannot, so it must start until its replicas have been replaced too.
-   */
+  /** What it has is of no use any more: others have gone on without it. */
   private static void refuseReplaced(ClusterRecord cluster, String id, long epoch, Path directory) {
-    boolean replaced = epoch > 0 && epoch < cluster.getClockEpoch() && !isNamed(cluster, id);
-    if (replaced && cluster.getJournalCount() > 2) {
+    if (epoch > 0 && epoch < cluster.getClockEpoch() && !isNamed(cluster, id)) {
       throw new VecraftException(
           ErrorCode.CONFLICT,
           "%s has been replaced (epoch %d, the journal is at %d): with an empty %s it becomes a spare"

@@ -2,7 +2,6 @@ package io.vecraft.common.rpc;
 
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -11,7 +10,6 @@ import io.netty.channel.ChannelOption;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Threads;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +46,7 @@ public final class InternalChannels implements AutoCloseable {
 
   private final ChannelCredentials credentials;
   private final Optional<String> name;
-  private final List<ClientInterceptor> interceptors;
+  private final Tracing tracing;
   private final ExecutorService calls = Threads.executor("internal-answer");
   private final ConcurrentHashMap<HostAndPort, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final BackgroundLoop reconnecting =
@@ -61,12 +59,7 @@ public final class InternalChannels implements AutoCloseable {
 
   /** The same with spans of the calls. */
   public InternalChannels(Optional<InternalTls> tls, Tracing tracing) {
-    this(tls, tracing.client());
-  }
-
-  /** The same with interceptors of all calls. */
-  public InternalChannels(Optional<InternalTls> tls, List<ClientInterceptor> interceptors) {
-    this.interceptors = List.copyOf(interceptors);
+    this.tracing = tracing;
     this.credentials = tls.map(InternalTls::client).orElseGet(InsecureChannelCredentials::create);
     this.name = tls.flatMap(InternalTls::name);
     reconnecting.start();
@@ -90,7 +83,7 @@ public final class InternalChannels implements AutoCloseable {
         NettyChannelBuilder.forAddress(address.host(), address.port(), credentials);
     name.ifPresent(builder::overrideAuthority);
     return builder
-        .intercept(interceptors)
+        .intercept(tracing.client())
         .executor(calls)
         .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
         .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)

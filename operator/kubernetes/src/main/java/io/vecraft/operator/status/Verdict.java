@@ -25,7 +25,6 @@ public final class Verdict {
           "Missing",
           "NoEffect",
           "NotRestorable",
-          "SecretInvalid",
           "SecretMissing",
           "TooMany",
           "Unsupported",

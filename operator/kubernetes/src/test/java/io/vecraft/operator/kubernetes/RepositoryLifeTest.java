@@ -53,9 +53,7 @@ class RepositoryLifeTest {
 
   private void live(int losses) throws Exception {
     ObjectStorePod.start(database.node());
-    String named = "  name: documents\nspec:\n";
-    String dropping = named + "  deletionPolicy: Delete\n";
-    String manifests = edit(database.manifests(), named, dropping);
+    String manifests = database.manifests();
     delivery.commit(manifests);
     delivery.awaitHealthy();
     assertThat(database.status().origin()).isEqualTo("Created");
@@ -67,12 +65,11 @@ class RepositoryLifeTest {
     String renamed =
         edit(
             manifests,
-            dropping,
+            "  name: documents\nspec:\n",
             "  name: texts\nspec:\n  name: documents\n  adopt: true\n  deletionPolicy: Retain\n");
     delivery.commit(renamed);
     delivery.awaitHealthy();
-    OneNode.await("the new resource owns the collection", () -> owner().endsWith("/texts"));
-    assertThat(database.records()).isEqualTo(records);
+    assertThat(owner()).endsWith("/texts");
     pruneAndRevert(renamed);
     assertThat(database.records()).isEqualTo(records);
     for (int loss = 1; loss <= losses; loss++) {

@@ -66,11 +66,6 @@ final class AppendGate {
     }
   }
 
-  /** The follower's commit index. */
-  long committed() {
-    return division.getRaftLog().getLastCommittedIndex();
-  }
-
   private boolean isFlushed(long index) {
     return !truncating.getAsBoolean() && division.getRaftLog().getFlushIndex() >= index;
   }

@@ -3,8 +3,7 @@ package io.vecraft.journal.log.raft;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.segment.FileAccess;
-import io.vecraft.journal.log.segment.SegmentDamage;
-import io.vecraft.journal.log.segment.WholeFile;
+import io.vecraft.journal.log.segment.FileAccess.OpenFile;
 import io.vecraft.proto.journal.AppliedPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,16 +38,14 @@ final class AppliedFile {
    */
   Optional<AppliedPosition> read() throws IOException {
     Path path = directory.resolve(NAME);
-    Optional<ByteBuffer> content;
-    try {
-      content = WholeFile.read(files, path, MAX_BYTES);
-    } catch (SegmentDamage e) {
-      throw e.toVecraft();
-    }
-    if (content.isEmpty()) {
+    if (!files.exists(path)) {
       return Optional.empty();
     }
-    ByteBuffer b = content.get().order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer b = ByteBuffer.allocate(MAX_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    try (OpenFile file = files.open(path, false)) {
+      file.read(b, 0);
+    }
+    b.flip();
     if (b.limit() < HEADER_BYTES
         || b.getInt(0) != FORMAT
         || b.getInt(4) != b.limit() - HEADER_BYTES
@@ -66,7 +63,16 @@ final class AppliedFile {
     }
     ByteBuffer b = ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
     b.putInt(FORMAT).putInt(body.length).putInt(checksum(ByteBuffer.wrap(body))).put(body).flip();
-    WholeFile.write(files, directory, NAME, b);
+    Path temporary = directory.resolve(NAME + ".new");
+    if (files.exists(temporary)) {
+      files.delete(temporary);
+    }
+    try (OpenFile file = files.create(temporary)) {
+      file.write(b, 0);
+      file.sync();
+    }
+    files.rename(temporary, directory.resolve(NAME));
+    files.syncDirectory(directory);
   }
 
   private static int checksum(ByteBuffer bytes) {

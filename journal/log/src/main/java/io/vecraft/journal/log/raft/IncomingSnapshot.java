@@ -28,7 +28,6 @@ final class IncomingSnapshot {
   Path begin() throws IOException {
     delete(directory);
     files.makeDirectory(directory);
-    syncParent();
     return directory;
   }
 
@@ -50,10 +49,12 @@ final class IncomingSnapshot {
       if (files.exists(own) && !files.list(own).isEmpty()) {
         delete(old);
         files.rename(own, old);
-        syncParent();
       }
       files.rename(directory, own);
-      syncParent();
+      Path parent = own.toAbsolutePath().getParent();
+      if (parent != null) {
+        files.syncDirectory(parent);
+      }
     } else {
       delete(directory);
     }
@@ -66,18 +67,11 @@ final class IncomingSnapshot {
       // First the file that marks it as whole.
       if (files.exists(of.resolve(AppliedFile.NAME))) {
         files.delete(of.resolve(AppliedFile.NAME));
-        files.syncDirectory(of);
       }
       for (Path file : files.list(of)) {
         files.delete(file);
       }
       files.delete(of);
-      // The segments may hold records that are erased later.
-      syncParent();
     }
-  }
-
-  private void syncParent() throws IOException {
-    files.syncDirectory(own.toAbsolutePath().resolveSibling(""));
   }
 }

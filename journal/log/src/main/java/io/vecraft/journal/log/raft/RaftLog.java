@@ -12,7 +12,6 @@ import io.vecraft.journal.log.partition.Decision;
 import io.vecraft.journal.log.raft.Replica.Applied;
 import io.vecraft.journal.log.segment.SegmentStore;
 import io.vecraft.proto.journal.RememberedRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -299,15 +298,11 @@ public final class RaftLog implements PartitionLog {
   }
 
   /**
-   * Ids of the members to which this replica sends nothing though it leads; see {@link StallWatch}.
+   * Ids of the members to which this replica sends nothing though it leads; see {@link
+   * FollowerWatch}.
    */
   Set<String> unattended() {
     return leads() ? membership.unattended() : Set.of();
-  }
-
-  /** Whether this replica leads, and has had no reply from a member for so long. */
-  boolean isSilent(RaftMember member, Duration time) {
-    return !closed && division.getInfo().isLeader() && membership.isSilent(member, time);
   }
 
   /** Whether Raft has ended this replica: others have its place. */
@@ -323,10 +318,6 @@ public final class RaftLog implements PartitionLog {
   /** The replica as Ratis has it. */
   RaftServer.Division division() {
     return division;
-  }
-
-  ReplicaMachine machine() {
-    return machine;
   }
 
   /** The Raft group that it is a replica of. */

@@ -2,7 +2,6 @@ package io.vecraft.journal.log.segment;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.vecraft.common.DurableFiles;
 import io.vecraft.common.FileIdentity;
 import java.io.File;
 import java.io.IOException;
@@ -25,7 +24,7 @@ public final class DiskFiles implements FileAccess {
 
   @Override
   public void makeDirectories(Path directory) throws IOException {
-    DurableFiles.createDirectories(directory);
+    Files.createDirectories(directory);
   }
 
   @Override
@@ -86,7 +85,9 @@ public final class DiskFiles implements FileAccess {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    DurableFiles.sync(directory);
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
   }
 
   @Override

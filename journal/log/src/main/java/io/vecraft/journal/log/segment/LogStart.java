@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.segment;
 
+import io.vecraft.journal.log.segment.FileAccess.OpenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,11 +30,14 @@ record LogStart(long firstOffset, int previousCrc) {
    */
   static LogStart read(FileAccess files, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
-    Optional<ByteBuffer> content = WholeFile.read(files, path, BYTES + 1);
-    if (content.isEmpty()) {
+    if (!files.exists(path)) {
       return START;
     }
-    ByteBuffer b = content.get().order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer b = ByteBuffer.allocate(BYTES + 1).order(ByteOrder.LITTLE_ENDIAN);
+    try (OpenFile file = files.open(path, false)) {
+      file.read(b, 0);
+    }
+    b.flip();
     if (b.limit() != BYTES
         || b.getInt(0) != VERSION
         || b.getInt(16) != checksum(b.slice(0, BYTES - Integer.BYTES))) {
@@ -47,7 +51,16 @@ record LogStart(long firstOffset, int previousCrc) {
     ByteBuffer b = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
     b.putInt(VERSION).putLong(firstOffset).putInt(previousCrc);
     b.putInt(checksum(b.slice(0, BYTES - Integer.BYTES))).flip();
-    WholeFile.write(files, directory, NAME, b);
+    Path temporary = directory.resolve(NAME + ".new");
+    if (files.exists(temporary)) {
+      files.delete(temporary);
+    }
+    try (OpenFile file = files.create(temporary)) {
+      file.write(b, 0);
+      file.sync();
+    }
+    files.rename(temporary, directory.resolve(NAME));
+    files.syncDirectory(directory);
   }
 
   /** Forgets it: the log begins anew. */

@@ -1,6 +1,5 @@
 package io.vecraft.journal.log.server;
 
-import io.vecraft.common.DurableFiles;
 import io.vecraft.journal.catalog.Findings;
 import io.vecraft.journal.log.raft.RaftLog;
 import io.vecraft.journal.log.segment.SegmentFile;
@@ -58,10 +57,7 @@ final class StrayFiles {
 
   private static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      List<Path> found = files.filter(file -> WITH_RECORDS.matcher(name(file)).matches()).toList();
-      // What was not found must not return with a loss of power, whichever process deleted it.
-      DurableFiles.syncFolder(directory);
-      return found;
+      return files.filter(file -> WITH_RECORDS.matcher(name(file)).matches()).toList();
     } catch (NoSuchFileException e) {
       return List.of();
     }

@@ -80,8 +80,7 @@ public final class GatewayPolls<T> {
     }
   }
 
-  /** The last known state of a cluster, without a further call. */
-  public synchronized Optional<T> last(String cluster) {
+  private synchronized Optional<T> last(String cluster) {
     return Optional.ofNullable(polls.get(cluster)).flatMap(Poll::last);
   }
 
