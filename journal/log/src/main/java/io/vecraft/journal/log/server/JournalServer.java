@@ -73,6 +73,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   private volatile Optional<Supplier<DatabaseOrigin>> origin = Optional.empty();
   private final Map<TailSession, Integer> tails = new ConcurrentHashMap<>();
   private final AtomicLong tailCount = new AtomicLong();
+  private volatile Optional<VecraftException> closing = Optional.empty();
   private final Optional<BackgroundLoop> scrubber;
 
   private JournalServer(JournalOpener opener, JournalOpener.Opened opened) {
@@ -339,6 +340,8 @@ public final class JournalServer implements JournalApi, AutoCloseable {
               tailCount.decrementAndGet();
             });
     tails.put(session[0], partition.number());
+    // A reader may open one after the close has ended all the others.
+    closing.ifPresent(session[0]::end);
     return session[0].start();
   }
 
@@ -557,8 +560,9 @@ public final class JournalServer implements JournalApi, AutoCloseable {
     partitions.freeze();
     opened.logs().drain();
     scrubber.ifPresent(loop -> loop.interrupt(Duration.ZERO));
-    var closing = new VecraftException(ErrorCode.UNAVAILABLE, "the journal is closed");
-    tails.keySet().forEach(t -> t.end(closing));
+    var reason = new VecraftException(ErrorCode.UNAVAILABLE, "the journal is closed");
+    closing = Optional.of(reason);
+    tails.keySet().forEach(t -> t.end(reason));
     opened.close(partitions.all());
   }
 }

@@ -227,6 +227,15 @@ final class JournalServerTest {
   }
 
   @Test
+  void aTailThatBeginsAfterTheCloseEndsToo() {
+    server.close();
+    var ended = new CompletableFuture<Throwable>();
+    server.tail(
+        TailRequest.newBuilder().setPartition(DATA).build(), listener(new ArrayList<>(), ended));
+    assertThat(ended).succeedsWithin(Duration.ofMinutes(2)).isInstanceOf(VecraftException.class);
+  }
+
+  @Test
   void aTailLearnsOfAClosedStampWithoutRecords() {
     var last = new long[1];
     server.tail(
