@@ -240,6 +240,12 @@ spec:
           emptyDir:
             medium: Memory
             sizeLimit: 32Mi
+      affinity:
+        nodeAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              preference:
+                matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64]}]
 ---
 # Kubernetes adds these rights to its roles view, edit and admin.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -29,7 +29,13 @@ resources:
 # Settings of the operator's Pods.
 nodeSelector: {}
 tolerations: []
-affinity: {}
+# The image is for x86-64 only.
+affinity:
+  nodeAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        preference:
+          matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64]}]
 podAnnotations: {}
 # Leave the user and the group of the operator's Pods to the platform, as OpenShift requires. Clusters have
 # spec.pods.platformUser for theirs.

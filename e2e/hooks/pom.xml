@@ -11,7 +11,7 @@
   </parent>
   <artifactId>vecraft-hooks</artifactId>
   <name>Vecraft: hooks of tests</name>
-  <description>For tests alone: seeds, known tags, temporary directories, and reports of failures and slow classes</description>
+  <description>For tests alone: seeds, known tags, temporary directories, simulated faults, and reports of failures and slow classes</description>
   <properties>
     <maven.install.skip>true</maven.install.skip>
   </properties>

@@ -23,8 +23,10 @@ data:
     health.message = deciding.message
     if deciding.type == "Stalled" then
       health.status = "Degraded"
+    elseif deciding.reason == "Stopped" then
+      health.status = "Suspended"
     elseif deciding.type == "Ready" and deciding.status == "True" then
-      health.status = (deciding.reason == "Paused" or deciding.reason == "Stopped") and "Suspended" or "Healthy"
+      health.status = deciding.reason == "Paused" and "Suspended" or "Healthy"
     end
     return health
   resource.customizations.health.vecraft.io_Collection: *health

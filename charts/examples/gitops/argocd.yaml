@@ -36,7 +36,8 @@ spec:
   syncPolicy:
     # A pruned resource keeps its data, unless its deletionPolicy is Delete.
     automated: {prune: true, selfHeal: true}
-    syncOptions: [CreateNamespace=true, ServerSideApply=true]
+    # With PruneLast, a renamed resource exists before its predecessor is deleted.
+    syncOptions: [CreateNamespace=true, ServerSideApply=true, PruneLast=true]
     retry:
       # While Argo CD retries a commit, it applies no later one.
       limit: 5

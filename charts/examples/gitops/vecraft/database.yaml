@@ -1,5 +1,5 @@
 # A database that comes back by itself after the loss of its namespace. docs/operations/gitops.md explains it.
-# It fits on one machine. For production, remove the sizes: the defaults have no single point of failure.
+# It fits on one machine and has no redundancy. For production, take the cluster from charts/examples/production.yaml.
 apiVersion: vecraft.io/v1alpha1
 kind: VecraftCluster
 metadata:

@@ -33,7 +33,8 @@ def _is_allowed(folder: Path, model: str) -> bool:
         lines = (folder / "models.txt").read_text(encoding="utf-8").splitlines()
     except FileNotFoundError:
         return False
-    known = [line for line in lines if name_of(line) == name_of(model)]
+    # The server also skips a line that a loss of power has left with zeros.
+    known = [line for line in lines if "\0" not in line and name_of(line) == name_of(model)]
     return bool(known) and model in (known[-1], name_of(model))
 
 

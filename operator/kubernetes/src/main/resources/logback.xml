@@ -11,5 +11,7 @@
       <withContext>false</withContext>
     </encoder>
   </appender>
+  <!-- It warns of each attempt that fails; the caller reports a call that has failed. -->
+  <logger name="io.etcd.jetcd.impl" level="ERROR"/>
   <root level="${VECRAFT_LOG_LEVEL:-INFO}"><appender-ref ref="err"/></root>
 </configuration>

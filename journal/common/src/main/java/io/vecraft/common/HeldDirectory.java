@@ -3,7 +3,6 @@ package io.vecraft.common;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -17,10 +16,10 @@ public final class HeldDirectory implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Opens a directory, which is made if it does not exist. */
+  /** Opens a directory, which is created durably if it does not exist. */
   public static HeldDirectory open(Path path) {
     try {
-      Files.createDirectories(path);
+      DurableFiles.createDirectories(path);
       return new HeldDirectory(
           FileIdentity.of(path), FileChannel.open(path, StandardOpenOption.READ));
     } catch (IOException e) {

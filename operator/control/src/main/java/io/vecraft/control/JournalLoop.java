@@ -59,6 +59,9 @@ import org.slf4j.LoggerFactory;
  *       wanted on the data nodes ({@link DataPool}).
  * </ol>
  *
+ * <p>A controller that is not in control takes the first step too: taking over is an append, which
+ * needs the clock that its predecessor may have left sealed.
+ *
  * <p>Whoever takes over goes on from what the log says; each step may be done twice. One thread of
  * its own does it all.
  */
@@ -124,20 +127,26 @@ final class JournalLoop implements AutoCloseable {
 
   private void pass() throws InterruptedException {
     OptionalLong epoch = control.epoch();
-    if (epoch.isEmpty()) {
-      missedNanos.clear();
-      return;
-    }
     try {
+      if (epoch.isEmpty()) {
+        missedNanos.clear();
+        JournalGroup known = JournalLayout.of(catalogs.current().cluster(), cluster).shared();
+        if (known.getBeforeCount() > 0) {
+          settleClock(known);
+        }
+        return;
+      }
       Catalog catalog = catalogs.refresh();
       JournalLayout layout = JournalLayout.of(catalog.cluster(), cluster);
       JournalGroup group = layout.shared();
       boolean settled = settleClock(group);
-      // In every pass: a metadata store may have lost its content.
-      around.registry().updateJournal(cluster, group);
       JournalReplicas.Found found =
           replicas.follow(
-              layout, registered, offsets.ofJournal(), () -> control.epoch().equals(epoch));
+              layout,
+              registered,
+              offsets.ofJournal(),
+              system -> updateRecord(group, system),
+              () -> control.epoch().equals(epoch));
       Set<String> gone = gone(layout.all(), found.present());
       Set<String> leaving = new HashSet<>();
       catalog.cluster().getLeavingList().stream().map(LeavingNode::getNode).forEach(leaving::add);
@@ -156,6 +165,28 @@ final class JournalLoop implements AutoCloseable {
     } catch (MetaStoreException e) {
       tell(String.valueOf(e.getMessage()));
     }
+  }
+
+  /**
+   * Runs in every pass, because a metadata store may have lost its content. A process that starts
+   * asks only the nodes in the record, so the successor of a lone node must first have SYSTEM.
+   *
+   * @param system ids of the replicas of SYSTEM
+   */
+  private void updateRecord(JournalGroup group, Set<String> system) {
+    boolean hasSystem =
+        group.getBeforeCount() != 1
+            || group.getMembersList().stream()
+                .map(JournalLayout::replicaId)
+                .anyMatch(system::contains);
+    around.registry().updateJournal(cluster, hasSystem ? group : before(group));
+  }
+
+  private static JournalGroup before(JournalGroup group) {
+    return JournalGroup.newBuilder()
+        .setEpoch(group.getEpoch() - 1)
+        .addAllMembers(group.getBeforeList())
+        .build();
   }
 
   /** Wants as many partitions as the nodes can use, and wants them on the data nodes. */
@@ -238,14 +269,9 @@ final class JournalLoop implements AutoCloseable {
     if ((settled && !refusing) || group.getBeforeCount() == 0) {
       return settled;
     }
-    JournalGroup before =
-        JournalGroup.newBuilder()
-            .setEpoch(group.getEpoch() - 1)
-            .addAllMembers(group.getBeforeList())
-            .build();
+    ClockGroup old = JournalConnection.clockGroup(before(group), around.channels());
     try {
-      ClockGroupChange.carryThrough(JournalConnection.clockGroup(before, around.channels()), clock)
-          .get(CLOCK_SECONDS, TimeUnit.SECONDS);
+      ClockGroupChange.carryThrough(old, clock).get(CLOCK_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new VecraftException(
           ErrorCode.UNAVAILABLE,

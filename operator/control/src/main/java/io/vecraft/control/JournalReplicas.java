@@ -9,6 +9,7 @@ import io.vecraft.control.plan.LeadershipPlan;
 import io.vecraft.control.plan.ReplicaPlace;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.catalog.JournalLayout;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.DescribeReplicasRequest;
 import io.vecraft.proto.journal.DescribeReplicasResponse;
 import io.vecraft.proto.journal.JournalAdminServiceGrpc;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,18 +106,22 @@ final class JournalReplicas {
    * is told in the log.
    *
    * @param offsets milliseconds of the nodes' machine clocks, by name of the node
+   * @param beforeChanges receives the ids of the replicas of SYSTEM; none while it has no leader
    * @param inControl whether this process still is
    */
   Found follow(
       JournalLayout layout,
       List<NodeRegistration> registered,
       Map<String, Long> offsets,
+      Consumer<Set<String>> beforeChanges,
       BooleanSupplier inControl)
       throws InterruptedException {
     Map<HostAndPort, DescribeReplicasResponse> told = ask(addresses(layout, registered));
     Set<String> present = new HashSet<>();
     told.values().forEach(t -> present.add(t.getReplica()));
     Map<Integer, Led> led = led(told, layout);
+    beforeChanges.accept(
+        Optional.ofNullable(led.get(Partitions.SYSTEM)).map(Led::ids).orElse(Set.of()));
     Map<Integer, Map<String, JournalMember>> wanted = new TreeMap<>();
     led.keySet().forEach(partition -> wanted.put(partition, byId(layout.members(partition))));
     var open = new ArrayList<String>();

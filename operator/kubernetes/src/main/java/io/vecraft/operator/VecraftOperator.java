@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
-import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.prometheus.client.CollectorRegistry;
@@ -113,7 +112,7 @@ public final class VecraftOperator implements AutoCloseable {
     }
   }
 
-  private static void configure(
+  private void configure(
       ConfigurationServiceOverrider configuration,
       KubernetesClient client,
       OperatorSettings settings) {
@@ -132,7 +131,14 @@ public final class VecraftOperator implements AutoCloseable {
         .leaderNamespace()
         .ifPresent(namespace ->
             configuration.withLeaderElectionConfiguration(
-                new LeaderElectionConfiguration(Labels.OPERATOR, namespace)));
+                OperatorLease.of(
+                    namespace, settings.namespaces(), shutdown, VecraftOperator::leaseIsLost)));
+  }
+
+  /** Another operator may already be working, so no pass may continue. */
+  private static void leaseIsLost() {
+    Threads.halt(
+        "the operator has lost its lease", new IllegalStateException("it was not renewed in time"));
   }
 
   private <R extends CustomResource<?, ?>> void register(String name, Reconciler<R> passes) {

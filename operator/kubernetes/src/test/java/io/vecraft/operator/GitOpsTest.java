@@ -67,6 +67,15 @@ class GitOpsTest {
   }
 
   @Test
+  void argoPrunesAfterItHasApplied() throws IOException {
+    assertThat(
+            document("argocd.yaml", "Application", "vecraft-clusters")
+                .at("/spec/syncPolicy/syncOptions"))
+        .extracting(JsonNode::asText)
+        .contains("PruneLast=true");
+  }
+
+  @Test
   void bothKnowEveryKind() throws IOException {
     ConfigMap settings =
         JSON.treeToValue(documents("argocd-health.yaml").getFirst(), ConfigMap.class);
@@ -101,6 +110,7 @@ class GitOpsTest {
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Rolling","message":"m"}]}} | Progressing
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Failed","message":"m"},{"type":"Stalled","status":"True","reason":"Failed","message":"m"}]}} | Degraded
           {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"True","reason":"Ready","message":"m"},{"type":"Reconciling","status":"True","reason":"Behind","message":"m"}]}} | Progressing
+          {"metadata":{"generation":1},"status":{"observedGeneration":1,"conditions":[{"type":"Ready","status":"False","reason":"Stopped","message":"m"}]}} | Suspended
           {"metadata":{"generation":1},"status":{"observedGeneration":-1}} | Progressing
           """)
   void argoSaysHowAResourceIs(String resource, String health) throws IOException {

@@ -6,10 +6,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
@@ -17,8 +21,9 @@ import java.util.zip.CRC32C;
  * One immutable file of rows: the rows from byte 0, so that they can be mapped, then a footer with
  * the CRC32C of each 16 KiB block, the shape of the rows and a CRC32C over the footer itself.
  *
- * <p>A block is verified when it is first touched, and then gets what later deltas have of it.
- * Thread-safe.
+ * <p>A block is verified when it is first touched, and then gets what later deltas have of it. It
+ * is read through a channel for that, because a bad sector under a mapping ends the process with
+ * SIGBUS. No channel stays open: a node may have more files than descriptors. Thread-safe.
  */
 final class RowFile {
   static final int BLOCK_BYTES = 16 << 10;
@@ -29,7 +34,18 @@ final class RowFile {
   /** magic, version, row bytes, first row, rows, checksum. */
   private static final int TRAILER_BYTES = 8 + 4 + 4 + 8 + 8 + 4;
 
+  /** Blocks of one read when a whole file is verified. */
+  private static final int BATCH_BLOCKS = 32;
+
+  /** Blocks that are verified at once when the access looks sequential. */
+  private static final int AHEAD_BLOCKS = 16;
+
+  private static final int READ_ATTEMPTS = 2;
+
   private final Path path;
+
+  /** Identifies the file that is mapped; its path may lead to another one later. */
+  private final Optional<Object> fileKey;
 
   /** As it was mapped or allocated. */
   private final MemorySegment source;
@@ -40,7 +56,13 @@ final class RowFile {
   private final AtomicInteger unverified;
   private final List<RowDelta> deltas;
 
-  private RowFile(Path path, MemorySegment source, int[] checksums, List<RowDelta> deltas) {
+  private RowFile(
+      Path path,
+      Optional<Object> fileKey,
+      MemorySegment source,
+      int[] checksums,
+      List<RowDelta> deltas) {
+    this.fileKey = fileKey;
     this.deltas = deltas;
     this.path = path;
     this.source = source;
@@ -112,17 +134,18 @@ final class RowFile {
             case COPY_ON_WRITE -> channel.map(FileChannel.MapMode.PRIVATE, 0, dataBytes, arena);
             case COPY -> {
               MemorySegment copy = NativeMemory.allocate(arena, dataBytes);
-              readFully(channel, copy.asByteBuffer(), 0);
+              readFully(channel, path, copy.asByteBuffer(), 0);
               yield copy;
             }
           };
-      return new RowFile(path, data, checksums, List.of());
+      Optional<Object> key = data.isMapped() ? fileKey(path) : Optional.empty();
+      return new RowFile(path, key, data, checksums, List.of());
     }
   }
 
   /** The same file with changes, the oldest first. Its memory must be writable and untouched. */
   RowFile with(List<RowDelta> changes) {
-    return new RowFile(path, source, checksums, changes);
+    return new RowFile(path, fileKey, source, checksums, changes);
   }
 
   /**
@@ -137,8 +160,8 @@ final class RowFile {
     try (FileChannel channel = openChannel(path, false)) {
       int[] checksums = readFooter(channel, path, stored, rowBytes, firstRow, rows);
       MemorySegment data = into.asSlice(0, rows * rowBytes);
-      readFully(channel, data.asByteBuffer(), 0);
-      new RowFile(path, data, checksums, List.of()).verifyAll();
+      readFully(channel, path, data.asByteBuffer(), 0);
+      new RowFile(path, Optional.empty(), data, checksums, List.of()).verifyAll();
     }
   }
 
@@ -156,7 +179,7 @@ final class RowFile {
           "length is %d, not %d".formatted(channel.size(), dataBytes + footerBytes));
     }
     ByteBuffer footer = ByteBuffer.allocate(footerBytes).order(ByteOrder.LITTLE_ENDIAN);
-    readFully(channel, footer, dataBytes);
+    readFully(channel, path, footer, dataBytes);
     int checksum = checksum(footer.duplicate().limit(footerBytes - Integer.BYTES));
     int[] checksums = new int[blocks];
     for (int block = 0; block < blocks; block++) {
@@ -188,7 +211,7 @@ final class RowFile {
             "length is %d, not %d".formatted(length, stored.length()));
       }
       ByteBuffer shape = ByteBuffer.allocate(TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-      readFully(channel, shape, length - TRAILER_BYTES);
+      readFully(channel, path, shape, length - TRAILER_BYTES);
       int rowBytes = shape.getInt(12);
       long firstRow = shape.getLong(16);
       long rows = shape.getLong(24);
@@ -196,7 +219,19 @@ final class RowFile {
         throw new DamagedBlockException(
             path, DamagedBlockException.WHOLE_FILE, "the footer is not the one written");
       }
-      open(directory, stored, once, Access.READ_ONLY, rowBytes, firstRow, rows).verifyAll();
+      int[] checksums = readFooter(channel, path, stored, rowBytes, firstRow, rows);
+      MemorySegment buffer = buffer(once, checksums.length);
+      for (int first = 0; first < checksums.length; first += BATCH_BLOCKS) {
+        long from = (long) first << BLOCK_SHIFT;
+        MemorySegment batch =
+            buffer.asSlice(0, Math.min(buffer.byteSize(), rows * rowBytes - from));
+        readFully(channel, path, batch.asByteBuffer(), from);
+        for (int i = 0; i < blocks(batch.byteSize()); i++) {
+          if (checksum(slice(batch, i).asByteBuffer()) != checksums[first + i]) {
+            throw differs(path, first + i);
+          }
+        }
+      }
     }
   }
 
@@ -229,28 +264,49 @@ final class RowFile {
     int last = (int) ((from + length - 1) >>> BLOCK_SHIFT);
     for (int block = (int) (from >>> BLOCK_SHIFT); block <= last; block++) {
       if (verified[block] == 0) {
-        loadIfAlone(block);
-        verifyBlock(block);
+        verifyFrom(block, last + 1);
       }
     }
     VarHandle.acquireFence();
   }
 
   /**
-   * Reads no more than one block from the disk, unless the access looks sequential. A page fault
-   * would read all around it, and a search after a start touches a thousand scattered blocks.
+   * Reads no more from the disk than is needed, unless the access looks sequential: a search after
+   * a start touches a thousand scattered blocks.
    */
-  private void loadIfAlone(int block) {
-    if (source.isMapped() && (block == 0 || verified[block - 1] == 0)) {
-      slice(source, block).load();
+  private void verifyFrom(int first, int end) {
+    int ahead = endOfUnverified(first, Math.min(checksums.length, first + AHEAD_BLOCKS));
+    if (source.isMapped() && first > 0 && verified[first - 1] != 0 && ahead > end) {
+      try {
+        compare(first, ahead, false);
+        return;
+      } catch (DamagedBlockException _) {
+        // A later block reports its damage when it is touched.
+      }
     }
+    compare(first, endOfUnverified(first, end), false);
   }
 
-  /** Verifies all blocks; those in use were verified before and may have been changed since. */
+  private int endOfUnverified(int first, int endMax) {
+    int end = first + 1;
+    while (end < endMax && verified[end] == 0) {
+      end++;
+    }
+    return end;
+  }
+
+  /**
+   * Verifies all blocks and maps their pages; those in use were verified before and may have been
+   * changed since.
+   */
   void verifyAll() {
     for (int block = 0; block < checksums.length; block++) {
       if (verified[block] == 0) {
-        verifyBlock(block);
+        int end = endOfUnverified(block, checksums.length);
+        compare(block, end, false);
+        if (source.isMapped()) {
+          slice(source, block, end).load();
+        }
       }
     }
     VarHandle.acquireFence();
@@ -258,15 +314,58 @@ final class RowFile {
 
   /** Compares every block with its checksum again; only for rows that do not change in memory. */
   void verifyAgain() {
-    for (int block = 0; block < checksums.length; block++) {
-      compare(block);
+    compare(0, checksums.length, true);
+  }
+
+  /** Verifies blocks {@code from} to {@code to - 1}; those that are verified only {@code again}. */
+  private void compare(int from, int to, boolean again) {
+    if (!source.isMapped()) {
+      accept(slice(data, from, to), from, again);
+      return;
+    }
+    try (Arena once = Arena.ofConfined()) {
+      MemorySegment buffer = buffer(once, to - from);
+      for (int first = from; first < to; first += BATCH_BLOCKS) {
+        MemorySegment mapped = slice(data, first, Math.min(to, first + BATCH_BLOCKS));
+        MemorySegment batch = buffer.asSlice(0, mapped.byteSize());
+        if (!readByName(batch, first)) {
+          // Unlike a checksum, a copy turns SIGBUS into an error of this thread.
+          batch.copyFrom(mapped);
+        }
+        accept(batch, first, again);
+      }
     }
   }
 
-  // The lock keeps a writer, which verifies first, from changing a block while it is summed up.
-  private synchronized void verifyBlock(int block) {
+  /** False if the mapped file has lost its name or cannot be opened, and after an interrupt. */
+  private boolean readByName(MemorySegment into, int first) {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      if (!fileKey(path).equals(fileKey)) {
+        return false;
+      }
+      readFully(channel, path, into.asByteBuffer(), (long) first << BLOCK_SHIFT);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static Optional<Object> fileKey(Path path) throws IOException {
+    return Optional.ofNullable(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+  }
+
+  private void accept(MemorySegment batch, int first, boolean again) {
+    for (int i = 0; i < blocks(batch.byteSize()); i++) {
+      accept(first + i, checksum(slice(batch, i).asByteBuffer()), again);
+    }
+  }
+
+  // A writer verifies first, so a block that is still unverified here was unchanged when summed up.
+  private synchronized void accept(int block, int checksum, boolean again) {
+    if (checksum != checksums[block] && (again || verified[block] == 0)) {
+      throw differs(path, block);
+    }
     if (verified[block] == 0) {
-      compare(block);
       long from = (long) block << BLOCK_SHIFT;
       for (RowDelta delta : deltas) {
         delta.apply(data, from, from + BLOCK_BYTES);
@@ -277,10 +376,12 @@ final class RowFile {
     }
   }
 
-  private void compare(int block) {
-    if (checksum(slice(data, block).asByteBuffer()) != checksums[block]) {
-      throw new DamagedBlockException(path, block, "checksum differs");
-    }
+  private static DamagedBlockException differs(Path path, int block) {
+    return new DamagedBlockException(path, block, "checksum differs");
+  }
+
+  private static MemorySegment buffer(Arena arena, int blocks) {
+    return arena.allocate((long) Math.min(blocks, BATCH_BLOCKS) << BLOCK_SHIFT);
   }
 
   /** Bytes of data in a file of that length, if it is one. */
@@ -296,8 +397,12 @@ final class RowFile {
   }
 
   private static MemorySegment slice(MemorySegment data, int block) {
-    long from = (long) block << BLOCK_SHIFT;
-    return data.asSlice(from, Math.min(BLOCK_BYTES, data.byteSize() - from));
+    return slice(data, block, block + 1);
+  }
+
+  private static MemorySegment slice(MemorySegment data, int first, int end) {
+    long from = (long) first << BLOCK_SHIFT;
+    return data.asSlice(from, Math.min((long) end << BLOCK_SHIFT, data.byteSize()) - from);
   }
 
   private static int checksum(ByteBuffer bytes) {
@@ -306,11 +411,29 @@ final class RowFile {
     return (int) crc.getValue();
   }
 
-  private static void readFully(FileChannel channel, ByteBuffer into, long position)
-      throws IOException {
+  /**
+   * Fills an empty buffer.
+   *
+   * @throws DamagedBlockException where the file ends, or where a read fails repeatedly
+   */
+  private static void readFully(FileChannel channel, Path path, ByteBuffer into, long position)
+      throws ClosedChannelException {
+    int failures = 0;
     while (into.hasRemaining()) {
-      if (channel.read(into, position + into.position()) < 0) {
-        throw new IOException("unexpected end of file");
+      long at = position + into.position();
+      int block = (int) (at >>> BLOCK_SHIFT);
+      try {
+        if (channel.read(into, at) < 0) {
+          throw new DamagedBlockException(path, block, "the file ends early");
+        }
+        failures = 0;
+      } catch (ClosedChannelException e) {
+        // The thread was interrupted, which says nothing about the disk.
+        throw e;
+      } catch (IOException e) {
+        if (++failures == READ_ATTEMPTS) {
+          throw new DamagedBlockException(path, block, "cannot be read: " + e.getMessage());
+        }
       }
     }
     into.flip();

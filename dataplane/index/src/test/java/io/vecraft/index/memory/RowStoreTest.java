@@ -3,9 +3,12 @@ package io.vecraft.index.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vecraft.hooks.CrashingFiles;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -252,6 +255,70 @@ class RowStoreTest {
     }
   }
 
+  /** Touching the mapping there raises SIGBUS, as a bad sector does. */
+  @Test
+  void aFileThatIsCutAfterItWasMappedIsDamaged() throws Exception {
+    List<StoredFile> files = fullChunk();
+    try (RowStore touched = RowStore.open(APPENDED, directory, files, CHUNK_ROWS);
+        RowStore warmed = RowStore.open(APPENDED, directory, files, CHUNK_ROWS);
+        RowStore verified = RowStore.open(APPENDED, directory, files, CHUNK_ROWS);
+        var file =
+            new RandomAccessFile(directory.resolve(files.getFirst().name()).toFile(), "rw")) {
+      verified.verifyAll();
+      file.setLength(100L * RowFile.BLOCK_BYTES);
+      for (int row = 0; row < 400; row++) {
+        assertThat(touched.getInt(row, 4)).isEqualTo(row);
+      }
+      for (Runnable use :
+          List.<Runnable>of(warmed::verifyAll, verified::verifyAll, () -> touched.getInt(400, 4))) {
+        assertThatThrownBy(use::run)
+            .isInstanceOfSatisfying(
+                DamagedBlockException.class, e -> assertThat(e.block()).isEqualTo(100));
+      }
+    }
+  }
+
+  @Test
+  void aReadErrorIsDamageOnlyIfItLasts() throws Exception {
+    List<StoredFile> files = fullChunk();
+    var disk = new CrashingFiles(directory);
+    try (RowStore rows = RowStore.open(APPENDED, disk.root(), files, CHUNK_ROWS)) {
+      var once = new AtomicBoolean(true);
+      disk.unreadable(_ -> once.getAndSet(false));
+      assertThat(rows.getInt(7, 4)).isEqualTo(7);
+      disk.unreadable(_ -> true);
+      assertThatThrownBy(() -> rows.getInt(700, 4))
+          .isInstanceOf(DamagedBlockException.class)
+          .hasMessageContaining("block 175: cannot be read: Input/output error");
+      assertThatThrownBy(() -> StoredFiles.verify(disk.root(), files.getFirst()))
+          .isInstanceOf(DamagedBlockException.class);
+    }
+  }
+
+  @Test
+  void aMappedFileIsVerifiedByAnInterruptedThreadAndAfterItsNameIsGone() throws Exception {
+    List<StoredFile> files = fullChunk();
+    Path path = directory.resolve(files.getFirst().name());
+    byte[] intact = Files.readAllBytes(path);
+    flip(path, 4000L * ROW_BYTES);
+    try (RowStore rows = RowStore.open(APPENDED, directory, files, CHUNK_ROWS)) {
+      Thread.currentThread().interrupt();
+      int read = rows.getInt(1000, 4);
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(read).isEqualTo(1000);
+      Files.delete(path);
+      assertThat(rows.getInt(2000, 4)).isEqualTo(2000);
+      Files.write(path, intact);
+      assertThatThrownBy(() -> rows.getInt(4000, 4)).isInstanceOf(DamagedBlockException.class);
+    }
+  }
+
+  private List<StoredFile> fullChunk() throws Exception {
+    try (RowStore rows = filled(APPENDED, CHUNK_ROWS)) {
+      return rows.write(directory, 1, CHUNK_ROWS, ChunkEditor.NONE);
+    }
+  }
+
   @Test
   void aFileThatIsMissingCutOrAnotherIsRefused() throws Exception {
     List<StoredFile> files;
@@ -304,7 +371,7 @@ class RowStoreTest {
   }
 
   static void flip(Path path, long at) throws Exception {
-    try (var file = new java.io.RandomAccessFile(path.toFile(), "rw")) {
+    try (var file = new RandomAccessFile(path.toFile(), "rw")) {
       file.seek(at);
       int value = file.read();
       file.seek(at);

@@ -1,19 +1,19 @@
 package io.vecraft.storage.checkpoint;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.memory.StoredFiles;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.state.TextPart;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * point leaves the checkpoint before. Not thread-safe.
  */
 public final class ShardDirectory {
-  private static final String TEMPORARY = ".tmp";
   private static final String DAMAGED = ".damaged";
   private static final String STAGED = ".new";
   private static final String INCOMING = ".incoming";
@@ -91,7 +90,7 @@ public final class ShardDirectory {
   public void adopt(ShardDirectory staged) throws IOException {
     remove(path);
     Files.move(staged.path, path, StandardCopyOption.ATOMIC_MOVE);
-    sync(collection);
+    DurableFiles.sync(collection);
   }
 
   /** Where it is. */
@@ -126,7 +125,7 @@ public final class ShardDirectory {
   private Optional<Manifest> load(Path file) throws IOException {
     byte[] bytes;
     try {
-      bytes = Files.readAllBytes(file);
+      bytes = read(file, true);
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -146,16 +145,30 @@ public final class ShardDirectory {
     return Optional.of(manifest);
   }
 
+  /** A read error that lasts is damage. A file that cannot be opened is not. */
+  private static byte[] read(Path file, boolean mayRepeat) throws IOException {
+    try {
+      return Files.readAllBytes(file);
+    } catch (FileSystemException | ClosedChannelException e) {
+      throw e;
+    } catch (IOException e) {
+      if (mayRepeat) {
+        return read(file, false);
+      }
+      throw new DamagedBlockException(
+          file, DamagedBlockException.WHOLE_FILE, "cannot be read: " + e.getMessage());
+    }
+  }
+
   /**
-   * Creates the directory and that of its collection, durably. It fails without the node's
-   * directory: recreating that would leave a part of a database where one was moved or deleted.
+   * Creates the directory and that of its collection; the first commit syncs them. It fails without
+   * the node's directory: recreating that would leave a part of a database where one was moved or
+   * deleted.
    */
   public void create() throws IOException {
     if (!Files.isDirectory(path)) {
       createDirectory(collection);
       createDirectory(path);
-      sync(collection);
-      sync(node);
     }
   }
 
@@ -184,30 +197,15 @@ public final class ShardDirectory {
   public void commit(Manifest manifest, Optional<Manifest> before, Set<String> spared)
       throws IOException {
     // The names of the new files must be durable before anything names them.
-    sync(path);
+    DurableFiles.sync(path);
     if (before.isPresent()) {
-      replace(Manifest.PREVIOUS, before.get());
+      DurableFiles.write(path.resolve(Manifest.PREVIOUS), before.get().encode());
+    } else {
+      DurableFiles.sync(collection);
+      DurableFiles.sync(node);
     }
-    replace(Manifest.NAME, manifest);
+    DurableFiles.write(path.resolve(Manifest.NAME), manifest.encode());
     removeAllBut(Optional.of(manifest), before, spared);
-  }
-
-  private void replace(String name, Manifest manifest) throws IOException {
-    Path temporary = path.resolve(name + TEMPORARY);
-    try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(manifest.encode());
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
-    Files.move(temporary, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    sync(path);
   }
 
   /**
@@ -351,7 +349,7 @@ public final class ShardDirectory {
       throw new DamagedBlockException(
           from.resolve(file.name()), DamagedBlockException.WHOLE_FILE, "is missing");
     }
-    sync(copy);
+    DurableFiles.sync(copy);
     // The copy, so that what was read is what is there.
     StoredFiles.verify(path, file);
   }
@@ -368,7 +366,7 @@ public final class ShardDirectory {
     }
     remove(aside);
     Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
-    sync(collection);
+    DurableFiles.sync(collection);
     return Optional.of(aside);
   }
 
@@ -386,6 +384,15 @@ public final class ShardDirectory {
     } catch (NoSuchFileException e) {
       return List.of();
     }
+  }
+
+  /** Keeps all deleted files of a collection from returning with a loss of power. */
+  public static void syncDeletes(Path node, long id) throws IOException {
+    for (Path shard : ofCollection(node, id)) {
+      DurableFiles.syncFolder(shard);
+    }
+    DurableFiles.syncFolder(node.resolve(COLLECTION + id));
+    DurableFiles.syncFolder(node);
   }
 
   public static boolean isQuarantined(Path directory) {
@@ -428,22 +435,21 @@ public final class ShardDirectory {
 
   private static void remove(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
+      // A manifest that outlasted its files would look like damage.
+      if (Files.deleteIfExists(directory.resolve(Manifest.NAME))) {
+        DurableFiles.syncFolder(directory);
+      }
       for (Path file : list(directory)) {
         Files.deleteIfExists(file);
       }
       Files.deleteIfExists(directory);
+      DurableFiles.syncName(directory);
     }
   }
 
   private static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.toList();
-    }
-  }
-
-  private static void sync(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

@@ -2,6 +2,8 @@ package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.hooks.CrashingFiles;
+import io.vecraft.hooks.DiskImage;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
@@ -9,6 +11,7 @@ import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,8 +127,8 @@ class CheckpointCrashTest {
   @Test
   void aFirstCheckpointThatFailedIsRepeatedWhole() throws IOException {
     write(60);
-    var failing = new CrashingFiles(directory);
-    try (StorageNode node = open(failing.path(directory.resolve("node")))) {
+    var failing = new CrashingFiles(Files.createDirectory(directory.resolve("node")));
+    try (StorageNode node = open(failing.root())) {
       failing.failAt(20);
       checkpoint(node);
       assertThat(files()).isNotEmpty().doesNotContainKey("MANIFEST");
@@ -138,6 +141,59 @@ class CheckpointCrashTest {
     try (StorageNode again = open(directory.resolve("node"))) {
       same(again, manifest.stamp(), "after a restart");
     }
+  }
+
+  @Test
+  void aFirstCheckpointInANewDirectorySurvives() throws IOException {
+    write(10);
+    var disk = new CrashingFiles(Files.createDirectory(directory.resolve("disk")));
+    try (StorageNode node = open(disk.root().resolve("nodes/node"))) {
+      checkpoint(node);
+      Path after = disk.synced().writeTo(directory.resolve("after")).resolve("nodes/node");
+      var stored = new ShardDirectory(after, new ShardId(collection.getId(), 0));
+      stored.verify(stored.load().orElseThrow());
+    }
+  }
+
+  @Test
+  void aRemovedReplicaNeverLooksDamagedAndStaysRemoved() throws IOException {
+    var shard = new ShardId(collection.getId(), 0);
+    CrashingFiles disk = withTwoCheckpoints();
+    Runnable remove =
+        () -> {
+          try {
+            new ShardDirectory(disk.root(), shard).remove();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    int copies = 0;
+    for (DiskImage image : disk.imagesDuring(random, 1, remove)) {
+      var stored = new ShardDirectory(image.writeTo(directory.resolve("" + copies++)), shard);
+      if (stored.load().isPresent()) {
+        stored.verify(stored.load().orElseThrow());
+      }
+    }
+    assertThat(disk.synced().files()).isEmpty();
+  }
+
+  @Test
+  void anUnreadableManifestOfThePreviousCheckpointDoesNotCostTheLast() throws IOException {
+    CrashingFiles disk = withTwoCheckpoints();
+    disk.unreadable(file -> file.endsWith("MANIFEST.previous"));
+    try (StorageNode again = open(disk.root())) {
+      same(again, 1, "after a restart");
+    }
+  }
+
+  private CrashingFiles withTwoCheckpoints() throws IOException {
+    try (StorageNode node = open(directory.resolve("node"))) {
+      for (int i = 0; i < 2; i++) {
+        write(5);
+        checkpoint(node);
+      }
+    }
+    return new CrashingFiles(directory.resolve("node"));
   }
 
   /** Steps one in five of them in a run; all with {@code -Dvecraft.test.damage=all}. */
@@ -163,8 +219,8 @@ class CheckpointCrashTest {
     boolean whole = false;
     for (int step = 1 + random.nextInt(stride); !whole; step += stride) {
       put(good);
-      var crashing = new CrashingFiles(directory);
-      StorageNode node = open(crashing.path(directory.resolve("node")));
+      var crashing = new CrashingFiles(directory.resolve("node"));
+      StorageNode node = open(crashing.root());
       journal.readers(node, collection, journal.barrier());
       crashing.failAt(step);
       node.checkpoint();

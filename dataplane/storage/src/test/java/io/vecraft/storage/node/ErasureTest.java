@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.hooks.CrashingFiles;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
@@ -81,8 +82,12 @@ class ErasureTest {
   }
 
   private StorageNode open(String name) {
+    return open(name, directory.resolve(name));
+  }
+
+  private StorageNode open(String name, Path at) {
     return StorageNode.open(
-        StorageConfig.of(name, directory.resolve(name), journal.partitions, failures::add)
+        StorageConfig.of(name, at, journal.partitions, failures::add)
             .withReadMax(Duration.ofMillis(100))
             .withCheckpointInterval(Duration.ofHours(1))
             .withCompaction(new CompactionSettings(Duration.ofHours(1), 0.01, 1, 1)),
@@ -265,6 +270,30 @@ class ErasureTest {
     assertThat(last.getDetail()).endsWith("delete " + quarantine);
     assertThat(filesWithSecret()).containsExactly(quarantine.resolve("left"));
     assertThat(ids(node, collection)).containsExactly("kept");
+  }
+
+  @Test
+  void noErasedFileReturnsWithALossOfPowerOnceNothingIsFound() throws IOException {
+    write(upsert("a", SECRET, 0));
+    reader(node, collection);
+    node.checkpoint();
+    erase("a");
+    write(journal.delete(collection, "a"));
+    node.close();
+    String quarantine = "collection-" + collection.getId() + "/shard-0.damaged";
+    Path own = directory.resolve("node");
+    Files.writeString(Files.createDirectory(own.resolve(quarantine)).resolve("left"), SECRET);
+    var disk = new CrashingFiles(own);
+    beginCleaning();
+    node = open("node", disk.root());
+    await().until(this::findings, found -> found.size() == 1 && found.getFirst().getBlocked());
+    Files.delete(disk.root().resolve(quarantine + "/left"));
+    Files.delete(disk.root().resolve(quarantine));
+    await().until(() -> findings().isEmpty());
+    assertThat(disk.synced().files().values())
+        .isNotEmpty()
+        .noneMatch(
+            file -> StandardCharsets.ISO_8859_1.decode(file).toString().contains("zanzibar"));
   }
 
   @Test

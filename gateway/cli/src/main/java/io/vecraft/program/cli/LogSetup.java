@@ -58,6 +58,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.setLevel(level("VECRAFT_LOG_LEVEL", brief ? Level.WARN : Level.INFO));
     logs.getLogger(REPLAY).setLevel(level("VECRAFT_LOG_LEVEL", Level.INFO));
     QUIET.forEach(library -> logs.getLogger(library).setLevel(Level.WARN));
+    // It warns of each attempt that fails; the caller reports a call that has failed.
+    logs.getLogger("io.etcd.jetcd.impl").setLevel(Level.ERROR);
     // Its errors are events of the protocol; one that matters ends the process with our message.
     logs.getLogger("org.apache.ratis").setLevel(level("VECRAFT_RATIS_LOG_LEVEL", Level.OFF));
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

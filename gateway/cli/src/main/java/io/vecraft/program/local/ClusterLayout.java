@@ -17,7 +17,7 @@ final class ClusterLayout {
   private static final int OPS_PORT = 9002;
   private static final int PUBLIC_PORT = 8750;
 
-  /** Each partition has a buffer of this size; the heaps here are small. */
+  /** The heaps here are small. */
   private static final int APPEND_BYTES = 8 << 20;
 
   private final Path directory;

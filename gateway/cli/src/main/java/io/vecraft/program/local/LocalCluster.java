@@ -2,6 +2,7 @@ package io.vecraft.program.local;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.vecraft.common.DurableFiles;
 import io.vecraft.journal.catalog.NodePool;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,8 +11,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +88,7 @@ public final class LocalCluster {
    */
   public static LocalCluster create(
       Path directory, ClusterShape shape, List<String> program, Path etcd) throws IOException {
-    Files.createDirectories(directory.resolve("logs"));
+    DurableFiles.createDirectories(directory.resolve("logs"));
     if (shape.namespaces()) {
       makeKey(directory.resolve(ADMIN_KEY));
     }
@@ -103,8 +102,8 @@ public final class LocalCluster {
   private static void makeKey(Path file) throws IOException {
     byte[] random = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(random);
-    Files.writeString(file, Base64.getUrlEncoder().withoutPadding().encodeToString(random));
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    DurableFiles.write(
+        file, Base64.getUrlEncoder().withoutPadding().encode(random), DurableFiles.OWNER_ONLY);
   }
 
   /** File of the key that may do everything, where the gateways require keys. */
@@ -520,12 +519,6 @@ public final class LocalCluster {
   }
 
   private void save() throws IOException {
-    Path temporary = directory.resolve(FILE + ".new");
-    JSON.writeValue(temporary.toFile(), saved);
-    Files.move(
-        temporary,
-        directory.resolve(FILE),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.write(directory.resolve(FILE), JSON.writeValueAsBytes(saved));
   }
 }

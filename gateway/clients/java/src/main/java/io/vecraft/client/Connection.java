@@ -215,7 +215,7 @@ final class Connection implements AutoCloseable {
         response = open(client, request, credential.after(known.get()));
       }
       if (response.statusCode() < 400) {
-        return response.body();
+        return new WatchedStream(response.body(), this);
       }
       try (InputStream body = response.body()) {
         throw Failure.of(response.statusCode(), body.readAllBytes(), "").exception();

@@ -81,7 +81,8 @@ public final class VecraftClient extends Operations implements AutoCloseable {
 
   /**
    * Opens a response that has no end, such as that of {@code /v1/journal/tail}. Closing the stream
-   * ends the request.
+   * ends the request. A read fails if the server sends nothing for the client's timeout plus 10
+   * seconds.
    */
   public InputStream stream(RestRequest request) {
     return connection.stream(request);

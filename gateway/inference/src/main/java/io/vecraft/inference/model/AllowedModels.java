@@ -2,6 +2,7 @@ package io.vecraft.inference.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.vecraft.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -33,6 +34,8 @@ public record AllowedModels(Path dataDirectory) {
           .lines()
           .map(String::strip)
           .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+          // Zeros are the unwritten blocks of a line that a loss of power has torn.
+          .filter(line -> line.indexOf(0) < 0)
           .map(ModelSource::parse)
           .forEach(source -> latest.put(source.name(), source));
       return List.copyOf(latest.values());
@@ -46,7 +49,7 @@ public record AllowedModels(Path dataDirectory) {
     if (find(source.name()).equals(Optional.of(source))) {
       return;
     }
-    Files.createDirectories(dataDirectory);
+    DurableFiles.createDirectories(dataDirectory);
     String before = read();
     String line = (before.isEmpty() || before.endsWith("\n") ? "" : "\n") + source.text() + "\n";
     Files.writeString(
@@ -55,6 +58,7 @@ public record AllowedModels(Path dataDirectory) {
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND,
         StandardOpenOption.SYNC);
+    DurableFiles.syncName(file());
   }
 
   private String read() throws IOException {

@@ -2,6 +2,7 @@ package io.vecraft.inference.model;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.common.hash.Funnels;
@@ -284,12 +285,14 @@ final class HubRepository implements Repository {
     return mark(kind, path).filter(Files::exists).isPresent();
   }
 
-  /** Other processes never see a part of the content. */
+  /** Neither other processes nor a start after a loss of power see a part of the content. */
   private void remember(Path file, String content) {
     try {
       Path part = withFolder(root.resolve(PRIVATE, UUID.randomUUID() + ".incomplete"));
       Files.move(
-          Files.writeString(part, content), withFolder(file), StandardCopyOption.ATOMIC_MOVE);
+          Files.writeString(part, content, CREATE, WRITE, SYNC),
+          withFolder(file),
+          StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       LOG.debug("{} cannot be written, so the next start asks the hub again", file, e);
     }
@@ -371,7 +374,13 @@ final class HubRepository implements Repository {
     try (FileChannel channel = FileChannel.open(part, CREATE, WRITE)) {
       progress.at(shown, channel.size(), entry.bytes());
       client.download(url, part, entry.bytes(), bytes -> progress.at(shown, bytes, entry.bytes()));
-      channel.force(true);
+      try {
+        channel.force(true);
+      } catch (IOException e) {
+        // No later sync writes these pages, so the download must not be resumed.
+        Files.delete(part);
+        throw e;
+      }
     }
     if (!isIntact(part, entry)) {
       Files.delete(part);

@@ -1,5 +1,6 @@
 package io.vecraft.program.recovery;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.CheckpointArchive;
@@ -231,7 +232,7 @@ public final class DatabaseRestore {
         new CheckpointDownloads(
             checkpoints, identity.clusterId().toString(), identity.incarnation());
     Path node =
-        DataDirectory.createFolder(
+        DurableFiles.createDirectories(
             data.resolve(DataDirectory.NODES).resolve(DataDirectory.NODE + 1));
     int copied = 0;
     for (CollectionState collection : journal.catalog().collections()) {

@@ -1,5 +1,6 @@
 package io.vecraft.program.recovery;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.program.assembly.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +58,10 @@ public final class ScratchDirectory implements AutoCloseable {
         removeUnused(folder);
       }
       try (Stream<Path> files = Files.list(folder)) {
-        return files.filter(Files::isDirectory).sorted().toList();
+        List<Path> found = files.filter(Files::isDirectory).sorted().toList();
+        // An erasure relies on what was not found staying deleted.
+        DurableFiles.syncFolder(folder);
+        return found;
       }
     } catch (IOException e) {
       if (Files.notExists(folder)) {

@@ -1,8 +1,8 @@
 package io.vecraft.program.recovery;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.journal.log.segment.DiskFiles;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.JournalRestore;
 import io.vecraft.program.assembly.DataDirectory;
@@ -53,8 +53,7 @@ public final class UnfinishedRestore implements AutoCloseable {
     boolean isNew = !Files.exists(data);
     boolean wasLeft = exists(data);
     try {
-      Files.createDirectories(folder);
-      new DiskFiles().syncDirectory(data);
+      DurableFiles.createDirectories(folder);
       var restore = new UnfinishedRestore(data, lock(folder), isNew, wasLeft);
       restore.clear();
       return restore;
@@ -125,7 +124,7 @@ public final class UnfinishedRestore implements AutoCloseable {
   void complete() throws IOException {
     Files.move(folder(), data.resolve(DataDirectory.JOURNAL), StandardCopyOption.ATOMIC_MOVE);
     stays = false;
-    new DiskFiles().syncDirectory(data);
+    DurableFiles.sync(data);
   }
 
   /** Leaves the mark for {@link #remove}. */
@@ -137,6 +136,7 @@ public final class UnfinishedRestore implements AutoCloseable {
   public static void remove(Path data) {
     try {
       ScratchDirectory.delete(data.resolve(FOLDER));
+      DurableFiles.sync(data);
     } catch (IOException e) {
       throw cannotWrite(data, e);
     }
@@ -168,6 +168,8 @@ public final class UnfinishedRestore implements AutoCloseable {
         clear();
       } else {
         ScratchDirectory.delete(folder());
+        // A mark that returned would keep a server from starting.
+        DurableFiles.syncFolder(data);
         removeIfEmpty();
       }
     } catch (IOException e) {

@@ -169,7 +169,7 @@ public final class JournalProcess implements AutoCloseable {
     }
   }
 
-  private static JournalProcess assemble(Node node, Settings settings) {
+  static JournalProcess assemble(Node node, Settings settings) {
     Path directory = settings.directory();
     Optional<ClusterIdentity> own = ClusterIdentity.read(directory);
     ClusterRecord cluster = establish(node, settings, own);
@@ -269,9 +269,13 @@ public final class JournalProcess implements AutoCloseable {
     return cluster.getClockEpoch() == FIRST_EPOCH && isNamed(cluster, id);
   }
 
-  /** What it has is of no use any more: others have gone on without it. */
+  /**
+   * What it has is of no use any more: others have gone on without it. In a smaller group than
+   * three they cannot, so it must start until its replicas have been replaced too.
+   */
   private static void refuseReplaced(ClusterRecord cluster, String id, long epoch, Path directory) {
-    if (epoch > 0 && epoch < cluster.getClockEpoch() && !isNamed(cluster, id)) {
+    boolean replaced = epoch > 0 && epoch < cluster.getClockEpoch() && !isNamed(cluster, id);
+    if (replaced && cluster.getJournalCount() > 2) {
       throw new VecraftException(
           ErrorCode.CONFLICT,
           "%s has been replaced (epoch %d, the journal is at %d): with an empty %s it becomes a spare"

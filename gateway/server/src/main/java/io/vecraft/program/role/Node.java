@@ -56,7 +56,8 @@ final class Node implements AutoCloseable {
   private final long startedMillis = System.currentTimeMillis();
   private volatile boolean closing;
 
-  private Node(String role, NodeSettings settings) {
+  /** A node that uses this store instead of the one in its settings, and closes it. */
+  Node(String role, NodeSettings settings, MetaStore meta) {
     this.role = role;
     this.settings = settings;
     this.tracing = parts.add(Telemetry.ofEnvironment(role, settings.name())).tracing();
@@ -65,7 +66,7 @@ final class Node implements AutoCloseable {
         "vecraft_machine_time_seconds",
         "The machine's clock as this process takes it, since the epoch",
         () -> time.millis() / 1e3);
-    this.meta = parts.add(EtcdMetaStore.open(settings.etcd()));
+    this.meta = parts.add(meta);
     this.registry = new ClusterRegistry(meta);
     this.tls = settings.tls().map(files -> parts.add(InternalTls.load(files)));
     this.channels = parts.add(new InternalChannels(tls, tracing));
@@ -73,7 +74,7 @@ final class Node implements AutoCloseable {
 
   /** What a process of the role needs. */
   static Node open(String role, NodeSettings settings) {
-    return new Node(role, settings);
+    return new Node(role, settings, EtcdMetaStore.open(settings.etcd()));
   }
 
   NodeSettings settings() {

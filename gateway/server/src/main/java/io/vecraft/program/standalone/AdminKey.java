@@ -1,17 +1,13 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,17 +40,11 @@ public final class AdminKey {
     return "vk_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
   }
 
-  /** Writes a new key to a file that does not exist, and returns it. */
+  /** Writes a new key to a file, and returns it. */
   public static String create(Path file) throws IOException {
     String key = random();
-    FileAttribute<?> ownerOnly =
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-    try (FileChannel channel =
-        FileChannel.open(
-            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly)) {
-      channel.write(StandardCharsets.US_ASCII.encode(key + "\n"));
-      channel.force(true);
-    }
+    DurableFiles.write(
+        file, (key + "\n").getBytes(StandardCharsets.US_ASCII), DurableFiles.OWNER_ONLY);
     return key;
   }
 }

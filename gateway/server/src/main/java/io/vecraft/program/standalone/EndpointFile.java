@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.common.FileIdentity;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -7,7 +8,6 @@ import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,13 +64,11 @@ public final class EndpointFile {
     holdOnly(locks.lock(SERVER, 1, false));
     // A process that lingers looks only once a second, and would miss a server that ends sooner.
     Files.deleteIfExists(file.resolveSibling(Lingering.FILE));
-    Path part = file.resolveSibling("endpoint.json.part");
-    Files.writeString(
-        part,
+    DurableFiles.write(
+        file,
         "{\"endpoint\":\"%s\",\"pid\":%d,\"exit_when_unused\":%b}\n"
-            .formatted(endpoint, ProcessHandle.current().pid(), exitWhenUnused),
-        StandardCharsets.UTF_8);
-    Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+            .formatted(endpoint, ProcessHandle.current().pid(), exitWhenUnused)
+            .getBytes(StandardCharsets.UTF_8));
   }
 
   static FileChannel openLocks(Path dataDirectory) throws IOException {

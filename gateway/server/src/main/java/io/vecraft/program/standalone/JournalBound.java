@@ -1,11 +1,13 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.journal.log.server.JournalSpace;
 import io.vecraft.journal.log.server.SpaceSettings;
 import io.vecraft.program.assembly.DataDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -48,8 +50,8 @@ final class JournalBound {
     Path marker = config.dataDirectory().resolve(MARKER);
     try {
       if (config.archive().isPresent()) {
-        Files.writeString(
-            marker, "With an archive, the default of --journal-keep-bytes is auto.\n");
+        String text = "With an archive, the default of --journal-keep-bytes is auto.\n";
+        DurableFiles.write(marker, text.getBytes(StandardCharsets.UTF_8));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + marker, e);

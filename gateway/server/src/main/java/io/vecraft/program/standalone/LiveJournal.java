@@ -98,14 +98,15 @@ final class LiveJournal implements ServedJournal {
     UnfinishedRestore.requireNone(config.dataDirectory());
     Path directory =
         DataDirectory.createFolder(config.dataDirectory().resolve(DataDirectory.JOURNAL));
-    if (ClusterIdentity.read(directory).isEmpty()) {
-      JournalBound.markNew(config);
-    }
     Partitions partitions =
         ClusterIdentity.read(directory)
             .map(ClusterIdentity::partitions)
             .orElseGet(() -> new Partitions(config.dataPartitions()));
     FileClockBound bound = opened.add(FileClockBound.open(directory));
+    // The lock of the bound keeps another first start from writing the same file.
+    if (ClusterIdentity.read(directory).isEmpty()) {
+      JournalBound.markNew(config);
+    }
     var clock = new SamplingClock(QuorumClock.single(bound, config.time()));
     JournalServer journal = opened.add(openJournal(directory, partitions, config, clock));
     MetaStore meta = opened.add(openMetaStore(config.dataDirectory().resolve("meta.db")));

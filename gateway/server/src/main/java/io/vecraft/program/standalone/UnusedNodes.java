@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.journal.catalog.ErasurePlace;
 import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.proto.journal.ErasureFinding;
@@ -39,7 +40,12 @@ record UnusedNodes(Path directory, List<StorageNode> running) implements Erasure
                     "a replica that is no longer used has the collection: delete " + folder));
           }
         }
+        if (unused) {
+          DurableFiles.syncFolder(folder);
+        }
       }
+      // What was not found must not return with a loss of power.
+      DurableFiles.syncFolder(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

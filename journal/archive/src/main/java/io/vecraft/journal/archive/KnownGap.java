@@ -1,6 +1,8 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.common.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,9 +32,11 @@ record KnownGap(Optional<Path> file) {
   void write(Optional<String> gap) {
     try {
       if (file.isPresent() && gap.isPresent()) {
-        Files.writeString(file.get(), gap.get());
-      } else if (file.isPresent()) {
-        Files.deleteIfExists(file.get());
+        if (!gap.equals(read())) {
+          DurableFiles.write(file.get(), gap.get().getBytes(StandardCharsets.UTF_8));
+        }
+      } else if (file.isPresent() && Files.deleteIfExists(file.get())) {
+        DurableFiles.syncName(file.get());
       }
     } catch (IOException e) {
       LOG.warn("{} cannot be written: {}", file.get(), e.toString());

@@ -49,9 +49,9 @@ public record JournalLayout(JournalGroup shared, ImmutableMap<Integer, Partition
     return member.getReplica().isEmpty() ? member.getName() : member.getReplica();
   }
 
-  /** With another group of the journal; one that is not newer changes nothing. */
+  /** With another group of the journal; an older one changes nothing. */
   public JournalLayout with(JournalGroup newer) {
-    return newer.getEpoch() > shared.getEpoch() ? new JournalLayout(newer, own) : this;
+    return newer.getEpoch() >= shared.getEpoch() ? new JournalLayout(newer, own) : this;
   }
 
   /** With another group of a partition; one that is not newer changes nothing. */

@@ -132,7 +132,9 @@ public final class JournalConnection implements AutoCloseable {
     @Override
     public void group(JournalGroup newer) {
       JournalLayout now = nodes.get().layout;
-      if (newer.getEpoch() > now.shared().getEpoch()) {
+      // The cluster's record may have this epoch already, but it lacks the former members. One of
+      // them may still lead a partition.
+      if (newer.getEpoch() >= now.shared().getEpoch()) {
         LOG.info("the journal's nodes are now those of epoch {}", newer.getEpoch());
         nodes.set(nodes(now.with(newer)));
         clock.expect(clockGroup(newer, channels));

@@ -2,6 +2,7 @@ package io.vecraft.common.rpc;
 
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -10,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Threads;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,7 +48,7 @@ public final class InternalChannels implements AutoCloseable {
 
   private final ChannelCredentials credentials;
   private final Optional<String> name;
-  private final Tracing tracing;
+  private final List<ClientInterceptor> interceptors;
   private final ExecutorService calls = Threads.executor("internal-answer");
   private final ConcurrentHashMap<HostAndPort, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final BackgroundLoop reconnecting =
@@ -59,7 +61,12 @@ public final class InternalChannels implements AutoCloseable {
 
   /** The same with spans of the calls. */
   public InternalChannels(Optional<InternalTls> tls, Tracing tracing) {
-    this.tracing = tracing;
+    this(tls, tracing.client());
+  }
+
+  /** The same with interceptors of all calls. */
+  public InternalChannels(Optional<InternalTls> tls, List<ClientInterceptor> interceptors) {
+    this.interceptors = List.copyOf(interceptors);
     this.credentials = tls.map(InternalTls::client).orElseGet(InsecureChannelCredentials::create);
     this.name = tls.flatMap(InternalTls::name);
     reconnecting.start();
@@ -83,7 +90,7 @@ public final class InternalChannels implements AutoCloseable {
         NettyChannelBuilder.forAddress(address.host(), address.port(), credentials);
     name.ifPresent(builder::overrideAuthority);
     return builder
-        .intercept(tracing.client())
+        .intercept(interceptors)
         .executor(calls)
         .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
         .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class InternalServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InternalServer.class);
   private static final long KEEP_ALIVE_MIN_MS = 500;
+  private static final long PING_MS = 10_000;
+  private static final long PING_TIMEOUT_MS = 5_000;
   private static final long DRAIN_MS = 5_000;
   private static final int CALLS_PER_CONNECTION = 10_000;
   private static final Set<ProcessRole> ANY_ROLE = Set.of(ProcessRole.values());
@@ -91,6 +93,9 @@ public final class InternalServer implements AutoCloseable {
     var builder =
         NettyServerBuilder.forAddress(listen.toSocketAddress(), credentials)
             .executor(calls)
+            // The tails of a vanished client would count towards the limit for hours.
+            .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(KEEP_ALIVE_MIN_MS, TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)

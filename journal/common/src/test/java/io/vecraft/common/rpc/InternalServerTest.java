@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Channel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.hooks.VanishingProxy;
 import io.vecraft.proto.journal.JournalServiceGrpc;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.StatusRequest;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.proto.journal.TailRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InternalServerTest {
@@ -35,6 +38,25 @@ class InternalServerTest {
       tailCancelled.join();
       observer.onNext(StatusResponse.getDefaultInstance());
       observer.onCompleted();
+    }
+  }
+
+  @Test
+  @Tag("ci_tier")
+  void bothEndsGiveUpAVanishedPeerAndTheChannelConnectsAgain() throws Exception {
+    HostAndPort any = HostAndPort.of("127.0.0.1:0");
+    try (var server = InternalServer.start(any, Optional.empty(), List.of(new Service()));
+        var name = new VanishingProxy(server.port());
+        var channels = new InternalChannels(Optional.empty())) {
+      var stub = JournalServiceGrpc.newBlockingStub(channels.to(any.withPort(name.port())));
+      var tail = stub.withWaitForReady().tail(TailRequest.getDefaultInstance());
+      tail.next();
+
+      name.vanish();
+
+      assertThatThrownBy(tail::next).hasMessageStartingWith("UNAVAILABLE");
+      assertThat(tailCancelled).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(stub.withWaitForReady().status(StatusRequest.getDefaultInstance())).isNotNull();
     }
   }
 

@@ -30,6 +30,9 @@ final class HttpConnections implements UrlConnectionFactory {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
+  /** A call whose store has vanished then has time for attempts on new connections. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
+
   /** Idle connections are reused only with the same authenticator and the same socket factory. */
   private static final Authenticator PROXY_USER = new ProxyUser();
 
@@ -57,7 +60,7 @@ final class HttpConnections implements UrlConnectionFactory {
       var connection =
           (HttpURLConnection) url.toURL().openConnection(PROXIES.select(url).getFirst());
       connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-      connection.setReadTimeout((int) CALL_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) SILENCE_MAX.toMillis());
       if (connection instanceof HttpsURLConnection https) {
         https.setSSLSocketFactory(sockets);
         // A header would go through the tunnel to the store instead of to the proxy.

@@ -27,6 +27,9 @@ public final class Labels {
   /** Annotation: storage nodes that the operator drains, separated by commas. */
   public static final String LEAVING = "vecraft.io/leaving";
 
+  /** Annotation of Pods: the image that the operator has requested, which admission may rewrite. */
+  public static final String IMAGE = "vecraft.io/image";
+
   /** Annotation of etcd's Pods: identifies the trusted authorities that they have read. */
   public static final String TRUST = "vecraft.io/trust";
 

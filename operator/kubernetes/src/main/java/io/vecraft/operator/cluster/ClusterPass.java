@@ -1,6 +1,7 @@
 package io.vecraft.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -137,6 +138,17 @@ final class ClusterPass {
         .pods()
         .inNamespace(names.namespace())
         .withLabels(names.selector(part))
+        .list()
+        .getItems();
+  }
+
+  /** Reads all claims of the cluster from the API server. */
+  List<PersistentVolumeClaim> claims() {
+    return client
+        .persistentVolumeClaims()
+        .inNamespace(names.namespace())
+        .withLabels(Labels.ofInstance(names.cluster()))
+        .withLabel(Labels.MANAGED_BY, Labels.OPERATOR)
         .list()
         .getItems();
   }

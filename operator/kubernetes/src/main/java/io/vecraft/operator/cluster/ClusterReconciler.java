@@ -27,7 +27,6 @@ import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.WorkloadSteps.Progress;
 import io.vecraft.operator.cluster.controller.ControlStep;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
-import io.vecraft.operator.cluster.journal.JournalArchive;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.journal.PartitionLeaders;
 import io.vecraft.operator.cluster.layout.ClusterNames;
@@ -40,8 +39,8 @@ import io.vecraft.operator.cluster.report.ClusterEvents;
 import io.vecraft.operator.cluster.report.ClusterReport;
 import io.vecraft.operator.cluster.report.ClusterReport.Observed;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
-import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.report.GatewayPolls;
+import io.vecraft.operator.cluster.report.LostJournal;
 import io.vecraft.operator.cluster.report.NodeReport;
 import io.vecraft.operator.cluster.report.Troubles;
 import io.vecraft.operator.cluster.rollout.RollStep;
@@ -79,6 +78,7 @@ import org.slf4j.LoggerFactory;
  *       TrustStep}). Pods require roles in certificates once all have one ({@code
  *       RoleRequirement}).
  *   <li>A stop, or the start after it, takes the place of all further steps ({@link StopStep}).
+ *   <li>What will stop the cluster sooner or later is found ({@link Checks}).
  *   <li>Volumes, etcd, storage nodes, objects and partitions ({@link WorkloadSteps}).
  *   <li>Control: the operator hosts the controller where configured, also of a paused cluster
  *       ({@link ControlStep}).
@@ -192,11 +192,10 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       ClusterEvents.write(resource, stop.get(), Optional.empty(), pass.events);
       return report(resource, stop.get(), false);
     }
-    pass.run(
-        Step.SECRETS, () -> missingSecret(resource, pass.client).ifPresent(pass.findings::add));
+    Checks.run(pass, zones);
     pass.run(Step.ZONES, () -> zones.annotate(pass.sets, pass::allPods, pass.client));
     boolean paused = resource.getSpec().paused();
-    var objects = new ObjectsStep(resource, context, pass.trials, clock);
+    var objects = new ObjectsStep(pass);
     Progress progress =
         paused
             ? Progress.NONE
@@ -254,7 +253,8 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   private Optional<ClusterStatus> stop(ClusterPass pass) {
     List<HasMetadata> workloads =
         Stream.<HasMetadata>concat(
-                pass.context.getSecondaryResourcesAsStream(StatefulSet.class),
+                // The sets that the other steps see: a stopped one must not pass for a small one.
+                pass.sets.values().stream(),
                 pass.context.getSecondaryResourcesAsStream(Deployment.class))
             .toList();
     return pass.resource.getSpec().paused() || shutdown.hasBegun()
@@ -307,7 +307,8 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       ClusterPass pass, Observed observed, TrustStep.Trust trust) {
     VecraftCluster resource = pass.resource;
     ClusterStatus status = ClusterReport.of(resource, pass.names, observed, clock);
-    Optional<PodTrouble> trouble = isReady(status) ? Optional.empty() : trouble(pass, observed);
+    Optional<PodTrouble> trouble =
+        isReady(status) ? Optional.empty() : trouble(pass, observed, status);
     if (trouble.isPresent()) {
       status = ClusterReport.of(resource, pass.names, observed.with(trouble.get()), clock);
     }
@@ -333,17 +334,6 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             || status.condition(ClusterReport.ARCHIVE).filter(c -> !c.holds()).isPresent());
   }
 
-  /** The Secrets of a restore are needed only until the cluster has been ready once. */
-  private static Optional<Finding> missingSecret(VecraftCluster resource, KubernetesClient client) {
-    JournalArchive archive = JournalArchive.of(resource.getSpec());
-    boolean exists = resource.getStatus() != null && resource.getStatus().version() != null;
-    return (exists ? archive.withoutRestore() : archive)
-        .missingSecret(name ->
-            client.secrets().inNamespace(resource.getMetadata().getNamespace()).withName(name).get()
-                != null)
-        .map(message -> new Finding(ClusterReport.ARCHIVE, false, "SecretMissing", message));
-  }
-
   private NodeReport report(VecraftCluster resource, ClusterNames names, KubernetesClient client) {
     return reports
         .of(
@@ -353,7 +343,9 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
                   Gateways.of(
                       client, resource, "kubernetes/" + names.namespace() + "/" + names.cluster());
               return gateway.isPresent()
-                  ? Optional.of(NodeReport.of(gateway.get().cluster(), names))
+                  ? Optional.of(
+                      NodeReport.of(
+                          gateway.get(), names, reports.last(names.uid()).orElse(NodeReport.NONE)))
                   : Optional.empty();
             },
             () -> changes.propagateEvent(ResourceID.fromResource(resource)))
@@ -365,16 +357,30 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
   }
 
   /** Why Pods are not ready; empty where that is unknown or the API server does not respond. */
-  private static Optional<PodTrouble> trouble(ClusterPass pass, Observed observed) {
+  private static Optional<PodTrouble> trouble(
+      ClusterPass pass, Observed observed, ClusterStatus status) {
     ClusterNames names = pass.names;
     try {
-      return new Troubles(
-              pass::pods, object -> Troubles.events(pass.client, names.namespace(), object))
-          .first(observed.groups(), names, observed.statefulSets(), observed.deployments())
-          // A member without data ends after each start, until it is replaced.
-          .filter(found ->
-              !found.reason().equals("Crashing")
-                  || observed.replaced().filter(found.message()::contains).isEmpty());
+      Optional<PodTrouble> trouble =
+          new Troubles(
+                  pass::pods, object -> Troubles.events(pass.client, names.namespace(), object))
+              .first(observed.groups(), names, observed.statefulSets(), observed.deployments())
+              // A member without data ends after each start, until it is replaced.
+              .filter(found ->
+                  !found.reason().equals("Crashing")
+                      || observed.replaced().filter(found.message()::contains).isEmpty());
+      // A lost journal explains why processes end, but not why a Pod cannot start.
+      return status
+          .condition(ClusterReport.READY)
+          .filter(ready -> ClusterReport.isOverdue(ready, pass.clock))
+          .filter(_ -> trouble.filter(found -> !found.reason().equals("Crashing")).isEmpty())
+          .flatMap(_ ->
+              LostJournal.of(
+                  pass.resource.getSpec(),
+                  names,
+                  pass.owned(JournalPartition.class).values(),
+                  pass::claims))
+          .or(() -> trouble);
     } catch (KubernetesClientException e) {
       LOG.warn("{}/{}: Pods cannot be read", names.namespace(), names.cluster(), e);
       return Optional.empty();

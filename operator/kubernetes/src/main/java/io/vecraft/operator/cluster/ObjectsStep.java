@@ -1,6 +1,7 @@
 package io.vecraft.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -15,6 +16,7 @@ import io.vecraft.operator.apply.ForeignObjects;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.rollout.ImageTrials;
+import io.vecraft.operator.cluster.rollout.RecordedImages;
 import io.vecraft.operator.cluster.rollout.VolumesStep;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.cluster.secrets.RoleRequirement;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,19 +38,15 @@ final class ObjectsStep {
   private final Context<VecraftCluster> context;
   private final ImageTrials trials;
   private final Clock clock;
+  private final Supplier<List<Pod>> pods;
   private final List<HasMetadata> applied = new ArrayList<>();
 
-  /**
-   * For one pass.
-   *
-   * @param trials which sets wait until a new image has been tried
-   */
-  ObjectsStep(
-      VecraftCluster resource, Context<VecraftCluster> context, ImageTrials trials, Clock clock) {
-    this.resource = resource;
-    this.context = context;
-    this.trials = trials;
-    this.clock = clock;
+  ObjectsStep(ClusterPass pass) {
+    resource = pass.resource;
+    context = pass.context;
+    trials = pass.trials;
+    clock = pass.clock;
+    pods = pass::allPods;
   }
 
   /**
@@ -98,12 +97,15 @@ final class ObjectsStep {
   /** The object with what it keeps of its present state. */
   private HasMetadata adapted(HasMetadata desired, Optional<HasMetadata> present) {
     return switch (desired) {
-      case StatefulSet set ->
-          trials.hold(
-              VolumesStep.keepingClaims(set, present.map(StatefulSet.class::cast)),
-              present.map(StatefulSet.class::cast));
-      case Deployment deployment when isAutoscaled(deployment) ->
-          Autoscaled.of(deployment, present);
+      case StatefulSet set -> {
+        Optional<StatefulSet> live = present.map(StatefulSet.class::cast);
+        yield RecordedImages.in(
+            trials.hold(VolumesStep.keepingClaims(set, live), live), live, pods);
+      }
+      case Deployment deployment ->
+          RecordedImages.in(
+              isAutoscaled(deployment) ? Autoscaled.of(deployment, present) : deployment,
+              present.map(Deployment.class::cast));
       default -> desired;
     };
   }

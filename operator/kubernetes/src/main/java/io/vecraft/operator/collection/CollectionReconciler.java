@@ -38,9 +38,10 @@ import org.slf4j.LoggerFactory;
  * Reconciles a collection with its resource through the gateways of its cluster: describe, plan
  * ({@link CollectionPlan}), create or change, report.
  *
- * <p>When the resource is deleted, the deletion policy {@code Delete} drops the collection first,
- * and {@code Retain} releases it. Without a response of the cluster, the resource is kept for at
- * most ten minutes; if the cluster does not exist, it is released at once.
+ * <p>When the resource is deleted, the deletion policy {@code Delete} drops the collection unless
+ * another resource declares it within half a minute, and {@code Retain} releases it. Without a
+ * response of the cluster, the resource is kept for at most ten minutes; if the cluster does not
+ * exist, it is released at once.
  */
 public final class CollectionReconciler implements Reconciler<Collection>, Cleaner<Collection> {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionReconciler.class);
@@ -48,6 +49,9 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
 
   /** How long a deleted resource waits for a cluster that does not respond. */
   private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  /** A rename may delete the old resource before it creates the new one, so a drop waits. */
+  private static final Duration SUCCESSION = Duration.ofSeconds(30);
 
   private final Clock clock;
   private final Shutdown shutdown;
@@ -135,7 +139,10 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
         ownership.map(Ownership::owner).filter(owner -> !owner.isEmpty()).map(own::as).orElse(own);
     if (ownership.isPresent() && !ownership.get().isOf(resource)) {
       Optional<String> obstacle = ownership.get().obstacle(resource, others);
-      if (obstacle.isPresent()) {
+      if (obstacle.isPresent() && succeeds(resource, ownership.get())) {
+        report.succeeds(present, ownership.get().owner());
+        return;
+      } else if (obstacle.isPresent()) {
         action = new CollectionPlan.Refuse("Owned", obstacle.get());
       } else if (!(action instanceof CollectionPlan.Refuse)) {
         gateway.alter(name, ownership.get().handOver(owner(resource)));
@@ -184,6 +191,20 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
     }
   }
 
+  /**
+   * Whether a resource is a rename that only waits for the deletion of the owner. It must be ready
+   * meanwhile, because a tool that prunes last deletes the owner only then.
+   */
+  private static boolean succeeds(Collection resource, Ownership ownership) {
+    JsonNode is = ownership.description();
+    // Dedicated nodes have the name of their resource, so they change with it.
+    String pool = resource.ownStorage().flatMap(_ -> ownership.resource()).orElse(CaughtUp.SHARED);
+    return ownership.obstacle(resource, Set.of()).isEmpty()
+        && CollectionPlan.of(resource.getSpec(), pool, Optional.of(is))
+            instanceof CollectionPlan.Nothing
+        && ModelChange.next(resource.getSpec(), is).isEmpty();
+  }
+
   private static UpdateControl<Collection> control(Collection resource, CollectionStatus status) {
     UpdateControl<Collection> control =
         status.equals(resource.getStatus())
@@ -211,6 +232,7 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
     boolean retain =
         resource.getSpec().deletionPolicy() == DeletionPolicy.RETAIN
             || !others(resource, context).isEmpty();
+    Instant asked = Instant.parse(resource.getMetadata().getDeletionTimestamp());
     String name = resource.collectionName();
     try {
       Optional<Gateway> gateway = gateway(resource, cluster(context), context);
@@ -224,6 +246,9 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
           Gateway owning = gateway.get().as(present.get().owner());
           if (retain) {
             release(resource, present.get(), owning);
+          } else if (clock.instant().isBefore(asked.plus(SUCCESSION))) {
+            LOG.info("collection {} is dropped soon, unless another resource declares it", name);
+            return DeleteControl.noFinalizerRemoval().rescheduleAfter(SOON.toMillis());
           } else {
             owning.drop(name);
             LOG.info("dropped collection {}", name);
@@ -232,7 +257,6 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
       }
       return DeleteControl.defaultDelete();
     } catch (GatewayException e) {
-      Instant asked = Instant.parse(resource.getMetadata().getDeletionTimestamp());
       if (clock.instant().isAfter(asked.plus(PATIENCE))) {
         LOG.warn(
             "the resource of collection {} is released, but the collection stays unchanged: {}",

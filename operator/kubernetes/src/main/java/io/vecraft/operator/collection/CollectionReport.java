@@ -98,6 +98,17 @@ final class CollectionReport {
     }
   }
 
+  /** The collection has its desired state, and still belongs to another resource. */
+  void succeeds(Optional<JsonNode> present, String owner) {
+    serves(present);
+    conditions.add(APPLIED, true, "Applied", "the collection matches its resource");
+    conditions.add(
+        PROGRESSING,
+        true,
+        "AwaitsOwnership",
+        "this resource takes the collection over once %s is deleted".formatted(owner));
+  }
+
   /** A step of a change of the model has failed; the collection serves as before. */
   void modelRefused(JsonNode present, String why) {
     serves(Optional.of(present));

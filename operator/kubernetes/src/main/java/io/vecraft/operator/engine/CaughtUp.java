@@ -35,8 +35,10 @@ public final class CaughtUp {
   }
 
   /**
-   * Why not all replicas of shards have caught up; empty when they have.
+   * Why not all replicas of the shards that a node serves have caught up; empty when they have.
+   * Other shards lose nothing by its restart, and may lack a replica until it has more memory.
    *
+   * @param node that is to restart
    * @param partitions of the journal, read before the collections
    * @param collections descriptions of all collections
    * @param storages storage nodes of each pool
@@ -44,7 +46,11 @@ public final class CaughtUp {
    *     replicas}
    */
   public static Optional<String> problem(
-      JsonNode partitions, JsonNode collections, Map<String, Integer> storages, int usual) {
+      String node,
+      JsonNode partitions,
+      JsonNode collections,
+      Map<String, Integer> storages,
+      int usual) {
     long closed = 0;
     for (JsonNode partition : partitions) {
       closed = Math.max(closed, partition.path("closed_stamp").asLong());
@@ -53,6 +59,9 @@ public final class CaughtUp {
       int nodes = storages.getOrDefault(collection.path("pool").asText(SHARED), 0);
       int wanted = Math.min(nodes, collection.path("replicas").asInt(usual));
       for (JsonNode shard : collection.path("shard_states")) {
+        if (!shard.path("replicas").findValuesAsText("node").contains(node)) {
+          continue;
+        }
         String of =
             "shard %d of %s"
                 .formatted(shard.path("shard").asInt(), collection.path("name").asText());

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.vecraft.operator.apply.AdmittedPods;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -46,7 +47,7 @@ public record MemberPod(String name, State state) {
     return state == State.EMPTY || state == State.REFUSED;
   }
 
-  /** Reads the state of a Pod whose first container is etcd. */
+  /** Reads the state of a Pod of etcd. */
   public static MemberPod of(Pod pod) {
     return new MemberPod(pod.getMetadata().getName(), state(pod));
   }
@@ -61,14 +62,7 @@ public record MemberPod(String name, State state) {
         .anyMatch(c -> c.getType().equals("Ready") && c.getStatus().equals("True"))) {
       return State.READY;
     }
-    String etcd = pod.getSpec().getContainers().getFirst().getName();
-    String error =
-        status.stream()
-            .flatMap(s -> s.getContainerStatuses().stream())
-            .filter(container -> container.getName().equals(etcd))
-            .findFirst()
-            .map(MemberPod::lastError)
-            .orElse("");
+    String error = AdmittedPods.status(pod).map(MemberPod::lastError).orElse("");
     if (error.contains(NOT_LISTED)) {
       return State.REFUSED;
     }

@@ -1,8 +1,8 @@
 package io.vecraft.operator.roll;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
+import io.vecraft.operator.apply.AdmittedPods;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,8 +19,8 @@ public enum ImageTrial {
    * The result so far.
    *
    * @param pods without data
-   * @param deployments of these Pods. A Deployment that is rolled out counts, too: an admission
-   *     webhook may have changed the images of its Pods.
+   * @param deployments of these Pods. A Deployment that is rolled out counts, too: Pods of an
+   *     earlier release do not record their image, which admission may have rewritten.
    */
   public static ImageTrial of(String image, List<PodState> pods, List<Deployment> deployments) {
     if (pods.stream().anyMatch(p -> p.ready() && p.image().equals(image))
@@ -31,10 +31,7 @@ public enum ImageTrial {
   }
 
   private static String image(Deployment deployment) {
-    return deployment.getSpec().getTemplate().getSpec().getContainers().stream()
-        .findFirst()
-        .map(Container::getImage)
-        .orElse("");
+    return AdmittedPods.image(deployment.getSpec().getTemplate());
   }
 
   private static boolean isRolledOut(Deployment deployment) {

@@ -1,11 +1,11 @@
 package io.vecraft.operator.roll;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.vecraft.operator.apply.AdmittedPods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param name of the Pod
  * @param revision of the StatefulSet that it was created from; empty for other Pods
- * @param image of its container
+ * @param image that the operator has requested for it
  * @param phase how far it is
  */
 public record PodState(String name, String revision, String image, Phase phase) {
@@ -49,7 +49,7 @@ public record PodState(String name, String revision, String image, Phase phase) 
         Optional.ofNullable(pod.getMetadata().getLabels())
             .orElse(Map.of())
             .getOrDefault(REVISION, ""),
-        pod.getSpec().getContainers().stream().findFirst().map(Container::getImage).orElse(""),
+        AdmittedPods.image(pod),
         phase(pod, now));
   }
 
@@ -74,15 +74,7 @@ public record PodState(String name, String revision, String image, Phase phase) 
     if (holds(status, "PodScheduled", "False")) {
       return Phase.BLOCKED;
     }
-    // Sidecars that a webhook has added come later in the specification, in any order in the
-    // status.
-    Optional<String> name =
-        pod.getSpec().getContainers().stream().findFirst().map(Container::getName);
-    Optional<ContainerStatus> container =
-        status.map(PodStatus::getContainerStatuses).orElse(List.of()).stream()
-            .filter(c -> name.equals(Optional.of(c.getName())))
-            .findFirst();
-    Optional<ContainerState> state = container.map(ContainerStatus::getState);
+    Optional<ContainerState> state = AdmittedPods.status(pod).map(ContainerStatus::getState);
     Optional<String> started =
         state.map(ContainerState::getRunning).map(ContainerStateRunning::getStartedAt);
     if (started.isPresent()) {

@@ -38,8 +38,8 @@ public final class RollPlan {
     /** Its name, as in the status. */
     String name();
 
-    /** Why it is closed; empty when it is open. */
-    Optional<String> closed();
+    /** Why it is closed for a Pod; empty when it is open. */
+    Optional<String> closed(String pod);
   }
 
   /** The next action. */
@@ -91,7 +91,12 @@ public final class RollPlan {
     }
     for (SetState set : sets) {
       if (!set.old().isEmpty() && set.replaced().isEmpty()) {
-        return underGates(set.old().getFirst(), set, sets, gates);
+        // A Pod that must stay may be waiting for the replacement of another one.
+        return set.old().stream()
+            .map(pod -> underGates(pod, set, sets, gates))
+            .reduce(
+                (first, next) -> first instanceof Wait && next instanceof Replace ? next : first)
+            .orElseThrow();
       }
     }
     for (SetState set : sets) {
@@ -138,7 +143,7 @@ public final class RollPlan {
       return new Wait(PODS, away.get());
     }
     for (Gate gate : gates) {
-      Optional<String> closed = gate.closed();
+      Optional<String> closed = gate.closed(next.name());
       if (closed.isPresent()) {
         return new Wait(gate.name(), closed.get());
       }

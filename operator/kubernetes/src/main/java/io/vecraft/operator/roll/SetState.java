@@ -1,8 +1,8 @@
 package io.vecraft.operator.roll;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.vecraft.operator.apply.AdmittedPods;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -54,11 +54,7 @@ public record SetState(
     boolean seen =
         set.getStatus() != null
             && set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration());
-    String image =
-        set.getSpec().getTemplate().getSpec().getContainers().stream()
-            .findFirst()
-            .map(Container::getImage)
-            .orElse("");
+    String image = AdmittedPods.image(set.getSpec().getTemplate());
     return new SetState(
         set.getMetadata().getName(),
         set.getSpec().getReplicas(),

@@ -45,9 +45,14 @@ public final class Events {
           "Owned",
           "Refused",
           "ReplacingMember",
+          "ShardUnavailable",
           "SnapshotMissing",
           "Unreachable",
           "VolumeTooSmall");
+
+  /** Reasons that announce a later failure, and so count from the first time that they appear. */
+  private static final Set<String> RISKS =
+      Set.of("CertificateExpiring", "MajorityInOneZone", "MajorityOnOneNode", "ReferenceMissing");
 
   private final KubernetesClient client;
   private final Clock clock;
@@ -72,12 +77,14 @@ public final class Events {
     }
     Optional<ConditionState> was = of(type, before);
     // A new resource that is not ready yet needs no Event.
+    boolean isRisk = RISKS.contains(is.get().reason());
     boolean changed =
         was.map(w -> !same(w, is.get()))
-            .orElseGet(() -> is.get().holds() || Verdict.LASTING.contains(is.get().reason()));
+            .orElseGet(
+                () -> is.get().holds() || isRisk || Verdict.LASTING.contains(is.get().reason()));
     if (changed) {
       ConditionState state = is.get();
-      if (PROBLEMS.contains(state.reason()) || Verdict.LASTING.contains(state.reason())) {
+      if (isRisk || PROBLEMS.contains(state.reason()) || Verdict.LASTING.contains(state.reason())) {
         failed(about, state.reason(), type, state.message());
       } else {
         done(about, state.reason(), type, state.message());

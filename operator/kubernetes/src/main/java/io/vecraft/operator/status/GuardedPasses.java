@@ -19,6 +19,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.common.HasConditions;
+import java.net.HttpURLConnection;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -30,13 +31,16 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A resource that is {@link Unreadable}, or whose pass throws, shows that in its status.
- *   <li>A ready resource stays so while its cluster is stopped.
+ *   <li>A ready resource stays so while its cluster is stopped, and any other one has the reason
+ *       {@code Stopped}.
  *   <li>A namespace that is deleted takes nothing out of a database, whose archive outlives it.
  * </ul>
  */
 public class GuardedPasses<R extends CustomResource<?, ?>> implements Reconciler<R> {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final String READY = "Ready";
+  private static final String STOPPED = "Stopped";
+  private static final int TOO_MANY_REQUESTS = 429;
 
   private final Reconciler<R> passes;
   private final Clock clock;
@@ -87,7 +91,10 @@ public class GuardedPasses<R extends CustomResource<?, ?>> implements Reconciler
           .create();
       return false;
     } catch (KubernetesClientException e) {
-      if (e.getStatus() == null) {
+      // A server that is overloaded or has failed may not have looked at the namespace.
+      if (e.getStatus() == null
+          || e.getCode() == TOO_MANY_REQUESTS
+          || e.getCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
         throw e;
       }
       return Stream.ofNullable(e.getStatus().getDetails())
@@ -109,20 +116,29 @@ public class GuardedPasses<R extends CustomResource<?, ?>> implements Reconciler
       return UpdateControl.patchStatus(failed(resource, context, "Invalid", problem.get()));
     }
     if (context
-            .getSecondaryResourcesAsStream(VecraftCluster.class)
-            .anyMatch(cluster -> cluster.getSpec().stops())
-        && conditions(resource).stream()
-            .anyMatch(c ->
-                c.type().equals(READY)
-                    && c.holds()
-                    && c.observedGeneration() == resource.getMetadata().getGeneration())) {
-      return UpdateControl.noUpdate();
+        .getSecondaryResourcesAsStream(VecraftCluster.class)
+        .anyMatch(cluster -> cluster.getSpec().stops())) {
+      return whileStopped(resource, context);
     }
     UpdateControl<R> control = passes.reconcile(resource, context);
     return control.getScheduleDelay().isEmpty()
             && control.getResource().filter(next -> Verdict.isOpen(conditions(next))).isPresent()
         ? control.rescheduleAfter(SOON)
         : control;
+  }
+
+  /** The start of the cluster causes the next pass. */
+  private UpdateControl<R> whileStopped(R resource, Context<R> context) {
+    boolean isCurrent =
+        conditions(resource).stream()
+            .anyMatch(c ->
+                c.type().equals(READY)
+                    && (c.holds() || c.reason().equals(STOPPED))
+                    && c.observedGeneration() == resource.getMetadata().getGeneration());
+    return isCurrent || shutdown.hasBegun()
+        ? UpdateControl.noUpdate()
+        : UpdateControl.patchStatus(
+            failed(resource, context, STOPPED, "the resource is applied when its cluster starts"));
   }
 
   @Override

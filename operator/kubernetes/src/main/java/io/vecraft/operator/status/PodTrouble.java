@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.vecraft.operator.apply.AdmittedPods;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public record PodTrouble(String reason, String message) {
         .map(c ->
             unscheduled(
                 pod, name, Optional.ofNullable(c.getMessage()).orElse("").split("\\. ", 2)[0]))
-        .or(() -> container(pod, status).flatMap(c -> stopped(pod, name, c)));
+        .or(() -> AdmittedPods.status(pod).flatMap(c -> stopped(pod, name, c)));
   }
 
   private static Optional<PodCondition> condition(
@@ -79,17 +80,8 @@ public record PodTrouble(String reason, String message) {
             () -> new PodTrouble("Unschedulable", "no node fits Pod %s: %s".formatted(name, why)));
   }
 
-  /** The status of the first container; sidecars come later. */
-  private static Optional<ContainerStatus> container(Pod pod, Optional<PodStatus> status) {
-    Optional<String> first =
-        pod.getSpec().getContainers().stream().findFirst().map(Container::getName);
-    return status.map(PodStatus::getContainerStatuses).orElse(List.of()).stream()
-        .filter(c -> first.equals(Optional.of(c.getName())))
-        .findFirst();
-  }
-
   private static Optional<PodTrouble> stopped(Pod pod, String name, ContainerStatus container) {
-    Container wanted = pod.getSpec().getContainers().getFirst();
+    Container wanted = AdmittedPods.container(pod).orElseThrow();
     Optional<ContainerState> state = Optional.ofNullable(container.getState());
     Optional<ContainerStateWaiting> waiting = state.map(ContainerState::getWaiting);
     String reason = waiting.map(ContainerStateWaiting::getReason).orElse("");

@@ -25,6 +25,7 @@ public final class Verdict {
           "Missing",
           "NoEffect",
           "NotRestorable",
+          "SecretInvalid",
           "SecretMissing",
           "TooMany",
           "Unsupported",

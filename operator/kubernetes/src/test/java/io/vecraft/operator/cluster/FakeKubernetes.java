@@ -9,8 +9,10 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.IndexedResourceCache;
+import io.vecraft.operator.apply.Labels;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -19,8 +21,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An API server that keeps objects by their path, without controllers, validation or watches. A
@@ -28,6 +32,9 @@ import java.util.stream.Stream;
  */
 public final class FakeKubernetes implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Shared, because a new one inspects all classes of the model again, which is slow. */
+  static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
   private final HttpServer server;
   private final KubernetesClient client;
@@ -38,12 +45,16 @@ public final class FakeKubernetes implements AutoCloseable {
   /** Requests that write, such as {@code DELETE /api/v1/...}; guarded by this. */
   private final List<String> writes = new ArrayList<>();
 
+  /** The answer to creations, if they are refused; guarded by this. */
+  private Optional<ObjectNode> refusal = Optional.empty();
+
   public FakeKubernetes() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::handle);
     server.start();
     client =
         new KubernetesClientBuilder()
+            .withKubernetesSerialization(SERIALIZATION)
             .withConfig(
                 new ConfigBuilder()
                     .withAutoConfigure(false)
@@ -64,6 +75,14 @@ public final class FakeKubernetes implements AutoCloseable {
 
   public synchronized void put(String path, String json) throws IOException {
     objects.put(path, (ObjectNode) JSON.readTree(json));
+  }
+
+  /** Refuses all creations from now on, with an HTTP status and the reason of a cause. */
+  public synchronized void refuseCreations(int code, String cause) {
+    ObjectNode status =
+        JSON.createObjectNode().put("kind", "Status").put("status", "Failure").put("code", code);
+    status.putObject("details").putArray("causes").addObject().put("reason", cause);
+    refusal = Optional.of(status);
   }
 
   /** Objects whose path contains a text. */
@@ -144,7 +163,8 @@ public final class FakeKubernetes implements AutoCloseable {
           list.putObject("metadata");
           var items = list.putArray("items");
           objects.forEach((key, value) -> {
-            if (key.matches(java.util.regex.Pattern.quote(path) + "/[^/]+")) {
+            if (key.matches(java.util.regex.Pattern.quote(path) + "/[^/]+")
+                && isSelected(value, exchange.getRequestURI().getQuery())) {
               items.add(value);
             }
           });
@@ -154,6 +174,10 @@ public final class FakeKubernetes implements AutoCloseable {
         }
       }
       case "POST" -> {
+        if (refusal.isPresent()) {
+          answer(exchange, refusal.get().path("code").asInt(), refusal.get());
+          return;
+        }
         ObjectNode created = (ObjectNode) JSON.readTree(body);
         String name = created.path("metadata").path("name").asText("generated-" + objects.size());
         objects.put(path + "/" + name, created);
@@ -189,6 +213,15 @@ public final class FakeKubernetes implements AutoCloseable {
       }
       default -> missing(exchange);
     }
+  }
+
+  /** Of all labels, a list selects only by the component, and objects without one always match. */
+  private static boolean isSelected(JsonNode object, @Nullable String query) {
+    JsonNode component = object.at("/metadata/labels").path(Labels.COMPONENT);
+    return component.isMissingNode()
+        || query == null
+        || !query.contains(Labels.COMPONENT)
+        || (query + ",").contains(Labels.COMPONENT + "=" + component.asText() + ",");
   }
 
   private static void merge(ObjectNode into, ObjectNode patch) {

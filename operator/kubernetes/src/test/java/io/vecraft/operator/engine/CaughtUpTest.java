@@ -21,6 +21,7 @@ class CaughtUpTest {
 
   private static Optional<String> problem(String replicas, int storages) throws Exception {
     return CaughtUp.problem(
+        "s-0",
         json(
             "[{\"id\":1,\"closed_stamp\":%s},{\"id\":2,\"closed_stamp\":\"0\"}]"
                 .formatted(stamp(NOW_MS))),
@@ -56,9 +57,10 @@ class CaughtUpTest {
         json(
             "[{\"name\":\"docs\",\"replicas\":3,\"shard_states\":[{\"shard\":0,\"replicas\":["
                 + "{\"node\":\"s-0\",\"frontier\":\"5\"},{\"node\":\"s-1\",\"frontier\":\"5\"}]}]}]");
-    assertThat(CaughtUp.problem(json("[]"), collections, Map.of(CaughtUp.SHARED, 5), 2))
+    assertThat(CaughtUp.problem("s-0", json("[]"), collections, Map.of(CaughtUp.SHARED, 5), 2))
         .contains("shard 0 of docs has 2 of 3 replicas");
-    assertThat(CaughtUp.problem(json("[]"), collections, Map.of(CaughtUp.SHARED, 2), 2)).isEmpty();
+    assertThat(CaughtUp.problem("s-0", json("[]"), collections, Map.of(CaughtUp.SHARED, 2), 2))
+        .isEmpty();
   }
 
   @Test
@@ -67,9 +69,9 @@ class CaughtUpTest {
         json(
             "[{\"name\":\"docs\",\"pool\":\"own\",\"shard_states\":[{\"shard\":0,\"replicas\":["
                 + "{\"node\":\"s-0\",\"frontier\":\"5\"}]}]}]");
-    assertThat(CaughtUp.problem(json("[]"), collections, Map.of("shared", 3, "own", 1), 2))
+    assertThat(CaughtUp.problem("s-0", json("[]"), collections, Map.of("shared", 3, "own", 1), 2))
         .isEmpty();
-    assertThat(CaughtUp.problem(json("[]"), collections, Map.of("shared", 1, "own", 2), 2))
+    assertThat(CaughtUp.problem("s-0", json("[]"), collections, Map.of("shared", 1, "own", 2), 2))
         .contains("shard 0 of docs has 1 of 2 replicas");
   }
 
@@ -80,5 +82,17 @@ class CaughtUpTest {
             CaughtUp.withoutLeader(
                 json("[{\"id\":1,\"leader\":\"j-0\"},{\"id\":4,\"leader\":\"\"}]")))
         .contains("partition 4 has no leader");
+  }
+
+  @Test
+  void onlyTheShardsThatANodeServesCount() throws Exception {
+    JsonNode collections =
+        json(
+            "[{\"name\":\"docs\",\"shard_states\":[{\"shard\":0,\"replicas\":%s}]}]"
+                .formatted(replica(NOW_MS)));
+    Map<String, Integer> nodes = Map.of(CaughtUp.SHARED, 2);
+
+    assertThat(CaughtUp.problem("s-0", json("[]"), collections, nodes, 2)).isPresent();
+    assertThat(CaughtUp.problem("s-1", json("[]"), collections, nodes, 2)).isEmpty();
   }
 }

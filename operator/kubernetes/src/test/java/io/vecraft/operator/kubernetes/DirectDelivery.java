@@ -38,18 +38,21 @@ final class DirectDelivery implements Delivery {
         .resource(
             new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build())
         .serverSideApply();
-    List<GenericKubernetesResource> before = applied;
-    applied =
+    List<GenericKubernetesResource> wanted =
         Stream.of(commits.getLast().split("(?m)^---\n"))
             .map(text ->
                 client
                     .getKubernetesSerialization()
                     .unmarshal(text, GenericKubernetesResource.class))
+            .toList();
+    // Pruning comes first, as in Argo CD by default, which is the harder order for a rename.
+    applied.stream()
+        .filter(old -> wanted.stream().noneMatch(one -> name(one).equals(name(old))))
+        .forEach(old -> client.resource(old).delete());
+    applied =
+        wanted.stream()
             .map(one -> client.resource(one).inNamespace(namespace).serverSideApply())
             .toList();
-    before.stream()
-        .filter(old -> applied.stream().noneMatch(one -> name(one).equals(name(old))))
-        .forEach(old -> client.resource(old).delete());
   }
 
   private static String name(HasMetadata one) {

@@ -53,7 +53,9 @@ class RepositoryLifeTest {
 
   private void live(int losses) throws Exception {
     ObjectStorePod.start(database.node());
-    String manifests = database.manifests();
+    String named = "  name: documents\nspec:\n";
+    String dropping = named + "  deletionPolicy: Delete\n";
+    String manifests = edit(database.manifests(), named, dropping);
     delivery.commit(manifests);
     delivery.awaitHealthy();
     assertThat(database.status().origin()).isEqualTo("Created");
@@ -65,11 +67,12 @@ class RepositoryLifeTest {
     String renamed =
         edit(
             manifests,
-            "  name: documents\nspec:\n",
+            dropping,
             "  name: texts\nspec:\n  name: documents\n  adopt: true\n  deletionPolicy: Retain\n");
     delivery.commit(renamed);
     delivery.awaitHealthy();
-    assertThat(owner()).endsWith("/texts");
+    OneNode.await("the new resource owns the collection", () -> owner().endsWith("/texts"));
+    assertThat(database.records()).isEqualTo(records);
     pruneAndRevert(renamed);
     assertThat(database.records()).isEqualTo(records);
     for (int loss = 1; loss <= losses; loss++) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -40,6 +41,10 @@ class RollPlanTest {
   }
 
   private static RollPlan.Gate gate(Optional<String> closed) {
+    return gate(_ -> closed);
+  }
+
+  private static RollPlan.Gate gate(Function<String, Optional<String>> closed) {
     return new RollPlan.Gate() {
       @Override
       public String name() {
@@ -47,8 +52,8 @@ class RollPlanTest {
       }
 
       @Override
-      public Optional<String> closed() {
-        return closed;
+      public Optional<String> closed(String pod) {
+        return closed.apply(pod);
       }
     };
   }
@@ -314,5 +319,15 @@ class RollPlanTest {
       assertThat(chosen.revision()).isEqualTo("old");
       assertThat(!chosen.ready() || pods.stream().allMatch(PodState::ready)).isTrue();
     }
+  }
+
+  /** The last Pod has the only replica of a shard until the first one gets more memory. */
+  @Test
+  void aPodThatMustStayDoesNotHoldUpTheOthersOfItsSet() {
+    SetState storage =
+        set("storage", 2, pod("s-0", "old", Phase.READY), pod("s-1", "old", Phase.READY));
+    RollPlan.Gate gate = gate(pod -> Optional.of("one replica").filter(_ -> pod.equals("s-1")));
+
+    assertReplaces(RollPlan.of(List.of(storage), List.of(gate)), "s-0");
   }
 }

@@ -8,13 +8,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.snapshot.ScheduleStatus;
 import io.vecraft.crd.snapshot.SnapshotStatus;
 import io.vecraft.crd.snapshot.VecraftSnapshot;
 import io.vecraft.crd.snapshot.VecraftSnapshotSchedule;
 import io.vecraft.operator.cluster.FakeKubernetes;
+import io.vecraft.operator.status.GuardedPasses;
 import io.vecraft.operator.status.Shutdown;
+import io.vecraft.operator.status.StalledResources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -225,6 +228,25 @@ class SnapshotReconcilersTest {
       failure = 0;
       snapshots.clear();
     }
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void aTerminatingNamespaceLeavesSnapshotsInTheArchive() throws Exception {
+    VecraftSnapshot snapshot = resource(VecraftSnapshot.class, "", ", deletionPolicy: Delete");
+    pass(snapshot, NOW);
+    var shutdown = new Shutdown();
+    var guarded =
+        (Cleaner<VecraftSnapshot>)
+            GuardedPasses.of(
+                new SnapshotReconciler(at(NOW), shutdown),
+                at(NOW),
+                shutdown,
+                new StalledResources());
+    kubernetes.refuseCreations(403, "NamespaceTerminating");
+
+    assertThat(guarded.cleanup(snapshot, kubernetes.context()).isRemoveFinalizer()).isTrue();
+    assertThat(snapshots).containsKey("weekly");
   }
 
   private ScheduleStatus pass(VecraftSnapshotSchedule schedule, Instant time) {

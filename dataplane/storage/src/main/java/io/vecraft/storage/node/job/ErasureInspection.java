@@ -22,6 +22,7 @@ import io.vecraft.storage.shard.state.VersionTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,14 +53,28 @@ public final class ErasureInspection {
   /** As {@link ErasurePlace#inspect}. */
   public List<ErasureFinding> of(List<PendingErasure> erasures) {
     var findings = new ArrayList<ErasureFinding>();
+    var clean = new HashMap<Long, List<PendingErasure>>();
     for (PendingErasure erasure : erasures) {
+      int before = findings.size();
       try {
         node.directory().requireInPlace();
         inspect(erasure, findings::add);
       } catch (IOException | DamagedBlockException e) {
         findings.add(blocked(erasure, "its files cannot be read: " + e.getMessage()));
       }
+      if (findings.size() == before) {
+        long collection = erasure.getErase().getCollectionId();
+        clean.computeIfAbsent(collection, _ -> new ArrayList<>()).add(erasure);
+      }
     }
+    clean.forEach((collection, ofIt) -> {
+      try {
+        // Here, because a person or an earlier process may have deleted the files.
+        ShardDirectory.syncDeletes(node.config().directory(), collection);
+      } catch (IOException e) {
+        ofIt.forEach(one -> findings.add(waiting(one, "its folders cannot be synced: " + e)));
+      }
+    });
     return findings;
   }
 

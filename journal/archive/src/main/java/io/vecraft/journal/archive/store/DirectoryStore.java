@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive.store;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.journal.archive.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,10 +14,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +31,11 @@ public final class DirectoryStore implements ObjectStore {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
   private static final String UNFINISHED = ".";
 
-  /**
-   * EINVAL, ENOTSUP and ENOSYS of some FUSE and shared-folder mounts; Java has only their texts.
-   */
-  private static final Pattern NO_DIRECTORY_SYNC =
-      Pattern.compile("(Invalid argument|Operation not supported|Function not implemented).*");
-
   private final Path root;
   private final AtomicBoolean warnedOfSync = new AtomicBoolean();
+
+  /** Folders that were synced for a listing, and in which no change has failed since. */
+  private final Set<Path> listed = ConcurrentHashMap.newKeySet();
 
   /** A store below a directory, which the first object creates. */
   public DirectoryStore(Path directory) {
@@ -51,7 +50,7 @@ public final class DirectoryStore implements ObjectStore {
       Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
       sync(file);
     } catch (IOException e) {
-      throw failure(file + " cannot be written", e);
+      throw changeFailed(file + " cannot be written", e);
     }
   }
 
@@ -60,6 +59,8 @@ public final class DirectoryStore implements ObjectStore {
     Path file = path(name);
     try {
       if (Files.exists(file)) {
+        // The attempt that wrote it may have ended before its sync.
+        sync(file);
         return false;
       }
       Path written = write(file, content);
@@ -69,6 +70,7 @@ public final class DirectoryStore implements ObjectStore {
         Files.delete(written);
       } catch (FileAlreadyExistsException e) {
         Files.delete(written);
+        sync(file);
         return false;
       } catch (FileSystemException | UnsupportedOperationException e) {
         // The file system has no links.
@@ -77,12 +79,15 @@ public final class DirectoryStore implements ObjectStore {
       sync(file);
       return true;
     } catch (IOException e) {
-      throw failure(file + " cannot be written", e);
+      throw changeFailed(file + " cannot be written", e);
     }
   }
 
   /** Writes and syncs a temporary file in the folder of the final one. */
-  private static Path write(Path file, byte[] content) throws IOException {
+  private Path write(Path file, byte[] content) throws IOException {
+    if (!Files.isDirectory(root)) {
+      DurableFiles.createDirectories(root);
+    }
     Path folder = Files.createDirectories(file.resolveSibling(""));
     Path unfinished = folder.resolve(UNFINISHED + UUID.randomUUID());
     try (FileChannel channel =
@@ -104,22 +109,40 @@ public final class DirectoryStore implements ObjectStore {
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(root);
         folder = folder.getParent()) {
-      try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-        channel.force(true);
-      } catch (IOException e) {
-        // Any other failure, such as an error of the disk, means that the name may be lost.
-        if (!NO_DIRECTORY_SYNC.matcher(String.valueOf(e.getMessage())).matches()) {
-          throw e;
-        }
-        if (!warnedOfSync.getAndSet(true)) {
-          LOG.warn(
-              "the file system of {} cannot sync directories ({}): whether the newest files"
-                  + " survive a loss of power depends on it alone",
-              root,
-              e.getMessage());
-        }
+      if (!DurableFiles.syncFolder(folder) && !warnedOfSync.getAndSet(true)) {
+        LOG.warn(
+            "the file system of {} cannot sync directories: whether the newest files"
+                + " survive a loss of power depends on it alone",
+            root);
       }
     }
+  }
+
+  /**
+   * A caller relies on what a listing has and lacks, but a change that failed, or that an earlier
+   * process began, may not be durable.
+   */
+  private void syncOnce(Path directory) throws IOException {
+    for (Path folder = directory;
+        folder != null && folder.startsWith(root);
+        folder = folder.getParent()) {
+      if (!listed.contains(folder)) {
+        try {
+          DurableFiles.syncFolder(folder);
+        } catch (IOException e) {
+          // A disk that has become read-only can still be restored from.
+          if (!isReadOnly(e)) {
+            throw e;
+          }
+        }
+        listed.add(folder);
+      }
+    }
+  }
+
+  private StoreException changeFailed(String what, IOException cause) {
+    listed.clear();
+    return failure(what, cause);
   }
 
   @Override
@@ -159,6 +182,7 @@ public final class DirectoryStore implements ObjectStore {
   private Stream<String> allNames(String folder, Predicate<Path> kind) {
     Path directory = path(folder);
     try (Stream<Path> files = Files.list(directory)) {
+      syncOnce(directory);
       return files
           .filter(kind)
           .map(file -> String.valueOf(file.getFileName()))
@@ -180,8 +204,9 @@ public final class DirectoryStore implements ObjectStore {
     Path file = path(name);
     try {
       Files.deleteIfExists(file);
+      DurableFiles.syncName(file);
     } catch (IOException e) {
-      throw failure(file + " cannot be deleted", e);
+      throw changeFailed(file + " cannot be deleted", e);
     }
   }
 
@@ -211,8 +236,8 @@ public final class DirectoryStore implements ObjectStore {
     return new StoreException(kind, what + ": " + why, cause);
   }
 
-  private static boolean isReadOnly(FileSystemException e) {
-    return e.getReason() != null && e.getReason().contains("Read-only");
+  private static boolean isReadOnly(IOException e) {
+    return String.valueOf(e.getMessage()).contains("Read-only file system");
   }
 
   @Override

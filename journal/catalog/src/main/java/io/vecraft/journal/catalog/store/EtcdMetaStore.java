@@ -21,22 +21,23 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.vecraft.common.Threads;
 import io.vecraft.common.tls.RenewedTls;
+import io.vecraft.journal.catalog.store.EtcdCalls.Repeat;
 import io.vecraft.journal.catalog.store.Transaction.Change;
 import io.vecraft.journal.catalog.store.Transaction.Condition;
 import java.io.IOException;
+import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +45,10 @@ import org.jspecify.annotations.Nullable;
  * A {@link MetaStore} on etcd 3.4 or newer, reads linearizable.
  *
  * <p>Of the client library no more is trusted than was found to hold: every call has a deadline of
- * its own; a watch that met any error is over, since the library takes it up again at a revision
- * that may skip changes; a lease is kept alive by its holder, call by call, since the library's own
- * keeping goes by the wall clock and ends in silence.
+ * its own, and a connection that fails is replaced ({@link EtcdCalls}); a watch that met any error
+ * is over, since the library takes it up again at a revision that may skip changes; a lease is kept
+ * alive by its holder, call by call, since the library's own keeping goes by the wall clock and
+ * ends in silence.
  *
  * <p>Safe for concurrent use. Listeners are called on the client's threads.
  */
@@ -54,17 +56,17 @@ public final class EtcdMetaStore implements MetaStore {
   private static final int PAGE_KEYS = 100;
   private static final int MESSAGE_BYTES = PAGE_KEYS * (MAX_VALUE_BYTES + MAX_KEY_BYTES + 256);
 
-  private final Client client;
+  /** Short enough that a call which meets a vanished member has time for two others. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
+
+  private final EtcdCalls calls;
   private final Optional<RenewedTls> tls;
   private final String namespace;
-  private final Duration timeout;
 
-  private EtcdMetaStore(
-      Client client, Optional<RenewedTls> tls, String namespace, Duration timeout) {
-    this.client = client;
+  private EtcdMetaStore(EtcdCalls calls, Optional<RenewedTls> tls, String namespace) {
+    this.calls = calls;
     this.tls = tls;
     this.namespace = namespace;
-    this.timeout = timeout;
   }
 
   /**
@@ -73,23 +75,35 @@ public final class EtcdMetaStore implements MetaStore {
    * @throws MetaStoreException when a certificate or key cannot be read
    */
   public static EtcdMetaStore open(EtcdSettings settings) {
+    Optional<RenewedTls> tls = settings.tls().map(EtcdMetaStore::load);
+    Optional<SslContext> context = tls.map(EtcdMetaStore::context);
+    var calls =
+        new EtcdCalls(
+            settings.endpoints(),
+            settings.timeout(),
+            endpoint -> connect(endpoint, settings.credentials(), context));
+    return new EtcdMetaStore(calls, tls, settings.namespace());
+  }
+
+  private static Client connect(
+      URI endpoint, Optional<EtcdSettings.Credentials> credentials, Optional<SslContext> tls) {
     ClientBuilder builder =
         Client.builder()
-            .endpoints(settings.endpoints())
-            .connectTimeout(settings.timeout())
+            .endpoints(endpoint)
+            .connectTimeout(CONNECT_TIMEOUT)
             .keepaliveTime(Duration.ofSeconds(10))
             .keepaliveTimeout(Duration.ofSeconds(5))
             // etcd ends connections that are pinged while they have no call.
             .keepaliveWithoutCalls(false)
             .maxInboundMessageSize(MESSAGE_BYTES)
-            // The deadline of a call bounds its tries.
-            .retryMaxDuration(settings.timeout());
-    settings
-        .credentials()
-        .ifPresent(c -> builder.user(bytes(c.user())).password(bytes(c.password())));
-    Optional<RenewedTls> tls = settings.tls().map(EtcdMetaStore::load);
-    tls.ifPresent(t -> secure(builder, t));
-    return new EtcdMetaStore(builder.build(), tls, settings.namespace(), settings.timeout());
+            // A member without a leader then refuses a call, instead of holding it.
+            .header("hasleader", "true")
+            // A call fails at once, because it is repeated on another connection.
+            .waitForReady(false)
+            .retryMaxAttempts(0);
+    credentials.ifPresent(c -> builder.user(bytes(c.user())).password(bytes(c.password())));
+    tls.ifPresent(builder::sslContext);
+    return builder.build();
   }
 
   private static RenewedTls load(EtcdSettings.Tls files) {
@@ -100,11 +114,11 @@ public final class EtcdMetaStore implements MetaStore {
     }
   }
 
-  private static void secure(ClientBuilder builder, RenewedTls tls) {
+  private static SslContext context(RenewedTls tls) {
     try {
       SslContextBuilder context = GrpcSslContexts.forClient().trustManager(tls.trust());
       tls.identity().ifPresent(context::keyManager);
-      builder.sslContext(context.build());
+      return context.build();
     } catch (SSLException e) {
       tls.close();
       throw new MetaStoreException("the certificates for etcd cannot be used: " + e, e);
@@ -113,7 +127,7 @@ public final class EtcdMetaStore implements MetaStore {
 
   @Override
   public Optional<Entry> get(String key) {
-    return call("get " + key, client.getKVClient().get(full(key))).getKvs().stream()
+    return read("get " + key, full(key), GetOption.DEFAULT).getKvs().stream()
         .findFirst()
         .map(this::entry);
   }
@@ -134,7 +148,7 @@ public final class EtcdMetaStore implements MetaStore {
               .withSortField(GetOption.SortTarget.KEY)
               .withSortOrder(GetOption.SortOrder.ASCEND)
               .build();
-      GetResponse response = call("list " + prefix, client.getKVClient().get(from, page));
+      GetResponse response = read("list " + prefix, from, page);
       if (revision == 0) {
         revision = response.getHeader().getRevision();
       }
@@ -151,7 +165,10 @@ public final class EtcdMetaStore implements MetaStore {
     Cmp[] conditions = transaction.conditions().stream().map(this::condition).toArray(Cmp[]::new);
     Op[] changes = transaction.changes().stream().map(this::operation).toArray(Op[]::new);
     TxnResponse response =
-        call("transaction", client.getKVClient().txn().If(conditions).Then(changes).commit());
+        call(
+            "transaction",
+            Repeat.IF_NOT_APPLIED,
+            client -> client.getKVClient().txn().If(conditions).Then(changes).commit());
     return response.isSucceeded()
         ? OptionalLong.of(response.getHeader().getRevision())
         : OptionalLong.empty();
@@ -183,16 +200,14 @@ public final class EtcdMetaStore implements MetaStore {
             .withRequireLeader(true)
             .build();
     var watch = new EtcdWatch(listener);
-    watch.begin(client.getWatchClient().watch(full(prefix), option, watch));
+    watch.begin(calls.open(client -> client.getWatchClient().watch(full(prefix), option, watch)));
     return watch;
   }
 
   @Override
   public long revision() {
     GetOption count = GetOption.builder().withCountOnly(true).build();
-    return call("revision", client.getKVClient().get(bytes(namespace), count))
-        .getHeader()
-        .getRevision();
+    return read("revision", bytes(namespace), count).getHeader().getRevision();
   }
 
   @Override
@@ -201,12 +216,13 @@ public final class EtcdMetaStore implements MetaStore {
       throw new IllegalArgumentException("time to live must be at least 1 ms");
     }
     long seconds = timeToLive.plusSeconds(1).minusNanos(1).toSeconds();
-    return new EtcdLease(call("grant", client.getLeaseClient().grant(seconds)).getID());
+    return new EtcdLease(
+        call("grant", Repeat.ALWAYS, client -> client.getLeaseClient().grant(seconds)).getID());
   }
 
   @Override
   public void close() {
-    client.close();
+    calls.close();
     tls.ifPresent(RenewedTls::close);
   }
 
@@ -232,23 +248,19 @@ public final class EtcdMetaStore implements MetaStore {
     return prefix + Character.toString(Character.MAX_CODE_POINT);
   }
 
-  private <T> T call(String what, CompletableFuture<T> answer) {
+  private GetResponse read(String what, ByteSequence key, GetOption option) {
+    return call(what, Repeat.ALWAYS, client -> client.getKVClient().get(key, option));
+  }
+
+  private <T> T call(String what, Repeat repeat, Function<Client, CompletableFuture<T>> call) {
     try {
-      return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      if (isMissingLease(cause)) {
-        throw new IllegalStateException("the lease has run out", cause);
+      return calls.call(what, repeat, call);
+    } catch (MetaStoreException e) {
+      Throwable cause = e.getCause();
+      if (cause != null && isMissingLease(cause)) {
+        throw new IllegalStateException("the lease has run out", e);
       }
-      throw new MetaStoreException("etcd: " + what + " failed: " + cause.getMessage(), cause);
-    } catch (TimeoutException e) {
-      answer.cancel(true);
-      throw new MetaStoreException(
-          "etcd: " + what + " was not answered in " + timeout.toMillis() + " ms", e);
-    } catch (InterruptedException e) {
-      answer.cancel(true);
-      Thread.currentThread().interrupt();
-      throw new MetaStoreException("etcd: interrupted in " + what, e);
+      throw e;
     }
   }
 
@@ -332,7 +344,9 @@ public final class EtcdMetaStore implements MetaStore {
     @Override
     public boolean keepAlive() {
       try {
-        return call("keep alive", client.getLeaseClient().keepAliveOnce(id)).getTTL() > 0;
+        return call("keep alive", Repeat.EARLY, client -> client.getLeaseClient().keepAliveOnce(id))
+                .getTTL()
+            > 0;
       } catch (IllegalStateException e) {
         return false;
       }
@@ -341,7 +355,7 @@ public final class EtcdMetaStore implements MetaStore {
     @Override
     public void close() {
       try {
-        call("revoke", client.getLeaseClient().revoke(id));
+        call("revoke", Repeat.ALWAYS, client -> client.getLeaseClient().revoke(id));
       } catch (IllegalStateException e) {
         // It had run out: its keys are gone already.
         return;

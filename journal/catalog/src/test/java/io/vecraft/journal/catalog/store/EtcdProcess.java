@@ -1,5 +1,8 @@
 package io.vecraft.journal.catalog.store;
 
+import static org.awaitility.Awaitility.await;
+
+import io.etcd.jetcd.Client;
 import io.vecraft.common.net.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -8,6 +11,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +90,27 @@ final class EtcdProcess implements AutoCloseable {
 
   URI endpoint(String scheme) {
     return URI.create(scheme + "://127.0.0.1:" + clientPort);
+  }
+
+  /** Adds a member that never starts, and waits until this one has no leader any more. */
+  void loseQuorum() throws Exception {
+    try (var client =
+        Client.builder()
+            .endpoints(endpoint("http"))
+            .header("hasleader", "true")
+            .retryMaxAttempts(0)
+            .build()) {
+      URI peer = URI.create("http://127.0.0.1:" + FreePorts.next());
+      client.getClusterClient().addMember(List.of(peer)).get();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              client
+                  .getClusterClient()
+                  .listMember()
+                  .handle((_, failure) -> String.valueOf(failure).contains("no leader"))
+                  .get());
+    }
   }
 
   /** SIGKILL. */

@@ -66,6 +66,11 @@ final class AppendGate {
     }
   }
 
+  /** The follower's commit index. */
+  long committed() {
+    return division.getRaftLog().getLastCommittedIndex();
+  }
+
   private boolean isFlushed(long index) {
     return !truncating.getAsBoolean() && division.getRaftLog().getFlushIndex() >= index;
   }

@@ -3,7 +3,8 @@ package io.vecraft.journal.log.raft;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.segment.FileAccess;
-import io.vecraft.journal.log.segment.FileAccess.OpenFile;
+import io.vecraft.journal.log.segment.SegmentDamage;
+import io.vecraft.journal.log.segment.WholeFile;
 import io.vecraft.proto.journal.AppliedPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,14 +39,16 @@ final class AppliedFile {
    */
   Optional<AppliedPosition> read() throws IOException {
     Path path = directory.resolve(NAME);
-    if (!files.exists(path)) {
+    Optional<ByteBuffer> content;
+    try {
+      content = WholeFile.read(files, path, MAX_BYTES);
+    } catch (SegmentDamage e) {
+      throw e.toVecraft();
+    }
+    if (content.isEmpty()) {
       return Optional.empty();
     }
-    ByteBuffer b = ByteBuffer.allocate(MAX_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    try (OpenFile file = files.open(path, false)) {
-      file.read(b, 0);
-    }
-    b.flip();
+    ByteBuffer b = content.get().order(ByteOrder.LITTLE_ENDIAN);
     if (b.limit() < HEADER_BYTES
         || b.getInt(0) != FORMAT
         || b.getInt(4) != b.limit() - HEADER_BYTES
@@ -63,16 +66,7 @@ final class AppliedFile {
     }
     ByteBuffer b = ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
     b.putInt(FORMAT).putInt(body.length).putInt(checksum(ByteBuffer.wrap(body))).put(body).flip();
-    Path temporary = directory.resolve(NAME + ".new");
-    if (files.exists(temporary)) {
-      files.delete(temporary);
-    }
-    try (OpenFile file = files.create(temporary)) {
-      file.write(b, 0);
-      file.sync();
-    }
-    files.rename(temporary, directory.resolve(NAME));
-    files.syncDirectory(directory);
+    WholeFile.write(files, directory, NAME, b);
   }
 
   private static int checksum(ByteBuffer bytes) {

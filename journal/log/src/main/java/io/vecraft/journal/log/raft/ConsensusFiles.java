@@ -9,6 +9,9 @@ import io.vecraft.proto.journal.AppliedPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,15 +31,17 @@ import org.apache.ratis.util.SizeInBytes;
 final class ConsensusFiles {
   private static final String META = "raft-meta";
 
-  /** ENOSPC, EDQUOT, EMFILE and ENFILE, EACCES, EROFS, EIO. */
+  /** ENOSPC, EDQUOT, EMFILE and ENFILE, EACCES, EROFS. */
   private static final List<String> PASSING =
       List.of(
           "No space left on device",
           "Disk quota exceeded",
           "Too many open files",
           "Permission denied",
-          "Read-only file system",
-          "Input/output error");
+          "Read-only file system");
+
+  /** EIO. It is damage if reading the file fails again. */
+  private static final List<String> OF_THE_DISK = List.of("Input/output error");
 
   private final FileAccess files;
   private final Path root;
@@ -83,6 +88,24 @@ final class ConsensusFiles {
   }
 
   /**
+   * Makes the log ready to be opened, after any kind of stop.
+   *
+   * @return the mark, which the caller closes
+   * @throws VecraftException as {@link #notOpened} returns it
+   */
+  LogMark recover(AppliedPosition applied) {
+    try {
+      Path mark = root.resolve(LogMark.NAME);
+      long marked = LogMark.read(files, mark);
+      new LogRecovery(files, current, applied.getIndex(), marked).run();
+      files.makeDirectory(root);
+      return LogMark.open(files, mark, marked);
+    } catch (IOException e) {
+      throw notOpened(e);
+    }
+  }
+
+  /**
    * Checks that the log goes on from where the replica is.
    *
    * @throws VecraftException {@code data_damaged}
@@ -102,32 +125,49 @@ final class ConsensusFiles {
    * read.
    */
   VecraftException notOpened(Throwable cause) {
-    if (isOfTheMachine(cause)) {
-      return new VecraftException(
-          ErrorCode.UNAVAILABLE, current + " cannot be opened now: " + message(cause));
+    if (is(PASSING, cause)) {
+      return unavailable(cause);
     }
+    Path reading = current;
     try {
-      for (Path path : logs()) {
-        try {
-          read(path, _ -> {});
-        } catch (IOException | RuntimeException e) {
-          return new VecraftException(
-              isOfTheMachine(e) ? ErrorCode.UNAVAILABLE : ErrorCode.DATA_DAMAGED,
-              path + ": " + message(e));
+      for (Path path : List.of(root.resolve(LogMark.NAME), current.resolve(META))) {
+        reading = path;
+        if (files.exists(path)) {
+          LogRecovery.read(files, path);
         }
       }
-    } catch (IOException e) {
-      cause.addSuppressed(e);
+      reading = current;
+      for (LogFile log : logs()) {
+        reading = log.path();
+        LogRecovery.read(files, reading);
+        // An error of the disk may have prevented the repair of a torn end.
+        if (!is(OF_THE_DISK, cause)) {
+          read(reading, _ -> {});
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      return is(PASSING, e)
+          ? unavailable(e)
+          : new VecraftException(ErrorCode.DATA_DAMAGED, reading + ": " + message(e));
     }
-    return new VecraftException(
-        ErrorCode.DATA_DAMAGED, current + " cannot be opened: " + message(cause));
+    return is(OF_THE_DISK, cause)
+        ? unavailable(cause)
+        : new VecraftException(
+            ErrorCode.DATA_DAMAGED, current + " cannot be opened: " + message(cause));
   }
 
-  /** By the words of the operating system, which is all that Java tells of its errors. */
-  private static boolean isOfTheMachine(Throwable error) {
+  private VecraftException unavailable(Throwable cause) {
+    return new VecraftException(
+        ErrorCode.UNAVAILABLE, current + " cannot be opened now: " + message(cause));
+  }
+
+  /** By the words of the operating system, which is all that Java reports of its errors. */
+  private static boolean is(List<String> kinds, Throwable error) {
     for (Throwable e = error; e != null; e = e.getCause()) {
-      String text = String.valueOf(e.getMessage());
-      if (e instanceof IOException && PASSING.stream().anyMatch(text::contains)) {
+      // Java leaves out the words of EACCES, and has a class for it.
+      String text =
+          e instanceof AccessDeniedException ? "Permission denied" : String.valueOf(e.getMessage());
+      if (e instanceof IOException && kinds.stream().anyMatch(text::contains)) {
         return true;
       }
     }
@@ -142,9 +182,10 @@ final class ConsensusFiles {
    * @throws IOException also if a file is closed or purged meanwhile
    */
   void scan(long flushed, BiConsumer<Proposal, Boolean> visitor) throws IOException {
-    List<Path> paths = logs();
-    for (Path path : paths) {
-      boolean isOpen = String.valueOf(path.getFileName()).startsWith("log_inprogress");
+    List<LogFile> before = logs();
+    for (LogFile log : before) {
+      Path path = log.path();
+      boolean isOpen = log.isOpen();
       var reached = new AtomicLong(-1);
       try {
         read(
@@ -164,28 +205,31 @@ final class ConsensusFiles {
         }
       }
     }
-    if (!paths.containsAll(logs())) {
+    if (!before.containsAll(logs())) {
       throw new IOException(current + " has changed");
     }
   }
 
   private static void read(Path path, Consumer<LogEntryProto> visitor) throws IOException {
+    if (Files.size(path) == 0) {
+      // Ratis would delete it.
+      return;
+    }
+    LogSegmentPath segment = LogSegmentPath.matchLogSegment(path);
+    if (segment == null) {
+      throw new NoSuchFileException(path.toString());
+    }
     LogSegment.readSegmentFile(
         path.toFile(),
-        LogSegmentPath.matchLogSegment(path).getStartEnd(),
+        segment.getStartEnd(),
         SizeInBytes.valueOf(RaftConfig.ENTRY_BYTES_MAX),
         CorruptionPolicy.EXCEPTION,
         null,
         visitor);
   }
 
-  private List<Path> logs() throws IOException {
-    if (!files.exists(current)) {
-      return List.of();
-    }
-    return files.list(current).stream()
-        .filter(path -> LogSegmentPath.matchLogSegment(path) != null)
-        .toList();
+  private List<LogFile> logs() throws IOException {
+    return LogFile.list(files, current);
   }
 
   private static String message(Throwable error) {

@@ -28,6 +28,7 @@ final class IncomingSnapshot {
   Path begin() throws IOException {
     delete(directory);
     files.makeDirectory(directory);
+    syncParent();
     return directory;
   }
 
@@ -49,12 +50,10 @@ final class IncomingSnapshot {
       if (files.exists(own) && !files.list(own).isEmpty()) {
         delete(old);
         files.rename(own, old);
+        syncParent();
       }
       files.rename(directory, own);
-      Path parent = own.toAbsolutePath().getParent();
-      if (parent != null) {
-        files.syncDirectory(parent);
-      }
+      syncParent();
     } else {
       delete(directory);
     }
@@ -67,11 +66,18 @@ final class IncomingSnapshot {
       // First the file that marks it as whole.
       if (files.exists(of.resolve(AppliedFile.NAME))) {
         files.delete(of.resolve(AppliedFile.NAME));
+        files.syncDirectory(of);
       }
       for (Path file : files.list(of)) {
         files.delete(file);
       }
       files.delete(of);
+      // The segments may hold records that are erased later.
+      syncParent();
     }
+  }
+
+  private void syncParent() throws IOException {
+    files.syncDirectory(own.toAbsolutePath().resolveSibling(""));
   }
 }

@@ -121,6 +121,14 @@ final class Membership {
     return members;
   }
 
+  /** Whether this replica leads, and has had no reply from a follower for so long. */
+  boolean isSilent(RaftMember member, Duration time) {
+    return followers().stream()
+        .anyMatch(follower ->
+            follower.getId().getId().toStringUtf8().equals(member.id())
+                && follower.getLastRpcElapsedTimeMs() > time.toMillis());
+  }
+
   /** Changes the members; fails with {@code conflict} if another change is under way. */
   CompletableFuture<Void> change(UnaryOperator<List<RaftMember>> how) {
     List<RaftPeer> now = List.copyOf(division.getRaftConf().getAllPeers());

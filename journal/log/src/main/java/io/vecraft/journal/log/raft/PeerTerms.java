@@ -88,13 +88,26 @@ final class PeerTerms implements AutoCloseable {
     if (member.id().equals(config.self().id())) {
       return CompletableFuture.completedFuture(true);
     }
-    return byAddress
-        .computeIfAbsent(member.address(), _ -> new Peer(member))
-        .calls
-        .join(UNKNOWN, (first, _) -> first)
+    return ask(member)
         .thenApply(answer ->
             answer.getReplica().equals(member.id())
                 && answer.getTermsOrDefault(key(group), 0) == term);
+  }
+
+  /** Those of the logs of which a peer has a replica that may vote; none if it does not answer. */
+  CompletableFuture<List<RaftLog>> runningAt(RaftMember member, List<RaftLog> logs) {
+    return ask(member)
+        .thenApply(answer ->
+            answer.getReplica().equals(member.id())
+                ? logs.stream().filter(log -> answer.containsTerms(key(log.group()))).toList()
+                : List.of());
+  }
+
+  private CompletableFuture<ReplicaTerms> ask(RaftMember member) {
+    return byAddress
+        .computeIfAbsent(member.address(), _ -> new Peer(member))
+        .calls
+        .join(UNKNOWN, (first, _) -> first);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.vecraft.journal.log.partition.Decision;
 import io.vecraft.journal.log.raft.Replica.Applied;
 import io.vecraft.journal.log.segment.SegmentStore;
 import io.vecraft.proto.journal.RememberedRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -298,11 +299,15 @@ public final class RaftLog implements PartitionLog {
   }
 
   /**
-   * Ids of the members to which this replica sends nothing though it leads; see {@link
-   * FollowerWatch}.
+   * Ids of the members to which this replica sends nothing though it leads; see {@link StallWatch}.
    */
   Set<String> unattended() {
     return leads() ? membership.unattended() : Set.of();
+  }
+
+  /** Whether this replica leads, and has had no reply from a member for so long. */
+  boolean isSilent(RaftMember member, Duration time) {
+    return !closed && division.getInfo().isLeader() && membership.isSilent(member, time);
   }
 
   /** Whether Raft has ended this replica: others have its place. */
@@ -318,6 +323,10 @@ public final class RaftLog implements PartitionLog {
   /** The replica as Ratis has it. */
   RaftServer.Division division() {
     return division;
+  }
+
+  ReplicaMachine machine() {
+    return machine;
   }
 
   /** The Raft group that it is a replica of. */

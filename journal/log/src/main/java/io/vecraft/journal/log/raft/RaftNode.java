@@ -63,8 +63,8 @@ public final class RaftNode implements AutoCloseable {
   private final LogBudget budget;
   private final DiskRoom room;
   private final PeerTerms peers;
-  private volatile Optional<FollowerWatch> followers = Optional.empty();
-  private volatile Optional<VoteConnections> votes = Optional.empty();
+  private volatile Optional<StallWatch> stalls = Optional.empty();
+  private volatile Optional<PeerConnections> connections = Optional.empty();
 
   private RaftNode(
       RaftConfig config,
@@ -219,7 +219,8 @@ public final class RaftNode implements AutoCloseable {
       var storage = new ConsensusFiles(files, directory);
       storage.checkComplete(replica.fresh());
       RaftGroupId group = RaftGroupId.valueOf(groupId(config, partition));
-      var machine = new ReplicaMachine(replica, files, fatal, onLeading);
+      LogMark mark = storage.recover(replica.durable());
+      var machine = new ReplicaMachine(replica, mark, files, fatal, onLeading);
       machines.put(group, machine);
       floors.put(group, floor);
       startGroup(RaftGroup.valueOf(group, peers(replica.durable(), first)), machine, storage);
@@ -251,7 +252,9 @@ public final class RaftNode implements AutoCloseable {
     budget.forget(partition.partition());
     Optional.ofNullable(logs.remove(partition.partition())).ifPresent(RaftLog::close);
     try {
-      if (machines.containsKey(group)) {
+      ReplicaMachine machine = machines.get(group);
+      if (machine != null) {
+        machine.closing();
         endGroup(group);
         machines.remove(group);
       }
@@ -292,7 +295,7 @@ public final class RaftNode implements AutoCloseable {
         throw new IOException("Ratis refuses the group", reply.getException());
       }
     } catch (ExecutionException e) {
-      machine.closing();
+      machine.notStarted();
       throw storage.notOpened(e.getCause() == null ? e : e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -355,21 +358,20 @@ public final class RaftNode implements AutoCloseable {
       throw new VecraftException(
           ErrorCode.UNAVAILABLE, "the Raft server does not start: " + e.getMessage());
     }
-    followers = Optional.of(new FollowerWatch(logs::values, config.electionTimeoutMax()));
-    votes =
-        Optional.of(new VoteConnections(server, peers, logs::values, config.electionTimeoutMin()));
+    stalls = Optional.of(new StallWatch(logs::values, config.electionTimeoutMax()));
+    connections = Optional.of(new PeerConnections(server, peers, logs::values, config));
   }
 
   /** The peers that this node can ask for a vote without connecting first. */
   Set<RaftMember> connected() {
-    return votes.map(VoteConnections::connected).orElse(Set.of());
+    return connections.map(PeerConnections::connected).orElse(Set.of());
   }
 
   /** Ends all replicas, each after a checkpoint, and the server. */
   @Override
   public void close() {
-    followers.ifPresent(FollowerWatch::close);
-    votes.ifPresent(VoteConnections::close);
+    stalls.ifPresent(StallWatch::close);
+    connections.ifPresent(PeerConnections::close);
     peers.close();
     // Side by side: Ratis takes up to a second for each.
     List<Thread> closing =

@@ -12,6 +12,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
  * What the journal's own calls on the Raft port share. That port has Ratis's shaded copy of gRPC.
  */
 final class ReplicaCalls {
+  /** A connection that is silent for so long is pinged; gRPC allows clients nothing shorter. */
+  static final long PING_AFTER_S = 10;
+
+  /** Without a reply to the ping, the peer counts as vanished. */
+  static final long PING_TIMEOUT_S = 5;
+
   private ReplicaCalls() {}
 
   /** A method whose messages are bytes. */

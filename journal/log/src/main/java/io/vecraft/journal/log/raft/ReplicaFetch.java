@@ -20,7 +20,6 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 /** Copies the files of another replica into an empty directory, durably. */
 final class ReplicaFetch {
   private static final int MESSAGE_BYTES = 4 << 20;
-  private static final long SILENCE_S = 30;
 
   private final FileAccess files;
   private final Path directory;
@@ -50,7 +49,8 @@ final class ReplicaFetch {
   AppliedPosition run(RaftMember from, ReplicaFilesRequest request) throws IOException {
     ManagedChannel channel =
         ReplicaCalls.channel(from, tls)
-            .keepAliveTime(SILENCE_S, TimeUnit.SECONDS)
+            .keepAliveTime(ReplicaCalls.PING_AFTER_S, TimeUnit.SECONDS)
+            .keepAliveTimeout(ReplicaCalls.PING_TIMEOUT_S, TimeUnit.SECONDS)
             .maxInboundMessageSize(MESSAGE_BYTES)
             .build();
     try {

@@ -13,15 +13,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -37,7 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link Replica} as Ratis sees it. What Ratis calls a snapshot is the replica's checkpoint.
  *
- * <p>Everything that Ratis would only log (a failed log, a failed application) ends the process.
+ * <p>Everything that Ratis would only log (a failed log, a failed application, a replica that it
+ * gives up) ends the process.
  */
 final class ReplicaMachine extends BaseStateMachine {
   private static final Logger log = LoggerFactory.getLogger(ReplicaMachine.class);
@@ -49,6 +54,7 @@ final class ReplicaMachine extends BaseStateMachine {
   private static final int ENTRIES_BEFORE = 2;
 
   private final Replica replica;
+  private final LogMark mark;
   private final FileAccess files;
   private final FatalError fatal;
   private final Runnable onLeading;
@@ -64,15 +70,19 @@ final class ReplicaMachine extends BaseStateMachine {
   private volatile EntryPosition last = EntryPosition.NONE; // once it has ended
   private volatile long flushed = -1;
   private volatile boolean truncating;
+  private volatile Optional<Copy> copied = Optional.empty();
 
   /**
    * A state machine for a replica.
    *
+   * @param mark is closed with this machine
    * @param onLeading called on Ratis's thread when this replica leads and has applied everything
    *     that was committed before
    */
-  ReplicaMachine(Replica replica, FileAccess files, FatalError fatal, Runnable onLeading) {
+  ReplicaMachine(
+      Replica replica, LogMark mark, FileAccess files, FatalError fatal, Runnable onLeading) {
     this.replica = replica;
+    this.mark = mark;
     this.files = files;
     this.fatal = fatal;
     this.onLeading = onLeading;
@@ -99,6 +109,12 @@ final class ReplicaMachine extends BaseStateMachine {
     division();
   }
 
+  /** Ratis has refused the group, and will not close this machine. */
+  void notStarted() {
+    closing = true;
+    mark.close();
+  }
+
   Replica replica() {
     return replica;
   }
@@ -116,12 +132,15 @@ final class ReplicaMachine extends BaseStateMachine {
     }
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     var fetched = new CompletableFuture<TermIndex>();
+    var copy = new Copy(division().getInfo().getCurrentTerm(), firstAvailable);
     // Whatever fails there: an exception from here would leave Ratis waiting for good.
     Threads.start(
         "journal-fetch",
         () -> {
           try {
-            fetched.complete(fetch(leader, firstAvailable));
+            TermIndex end = fetch(leader, firstAvailable);
+            copied = Optional.of(copy);
+            fetched.complete(end);
           } catch (Throwable e) {
             warnOfFailedFetch(leader, e);
             fetched.completeExceptionally(e);
@@ -153,14 +172,49 @@ final class ReplicaMachine extends BaseStateMachine {
           from.id());
     }
     AppliedPosition position = replica.fetch(from);
-    if (position.getIndex() + 1 < firstAvailable.getIndex()) {
+    // CopyBound may have added an entry.
+    if (position.getIndex() + 2 < firstAvailable.getIndex()) {
       throw new IOException("the copied files end at entry " + position.getIndex());
     }
     return TermIndex.valueOf(position.getTerm(), position.getIndex());
   }
 
+  /**
+   * Ratis installs a finished copy only at a further notification, and refuses entries until then.
+   * A new leader whose log begins earlier sends none, so this repeats the last one in its name.
+   */
+  void installAbandonedCopy() throws IOException {
+    Copy copy = copied.orElse(null);
+    if (copy == null) {
+      return;
+    }
+    DivisionInfo info = division().getInfo();
+    long term = info.getCurrentTerm();
+    RaftPeerId leader = info.getLeaderId();
+    if (term == copy.term() || leader == null || term != info.getCurrentTerm()) {
+      return;
+    }
+    getServer()
+        .join()
+        .installSnapshot(
+            InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(
+                    RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(leader.toByteString())
+                        .setReplyId(division().getId().toByteString())
+                        .setRaftGroupId(
+                            RaftGroupIdProto.newBuilder().setId(getGroupId().toByteString())))
+                .setLeaderTerm(term)
+                .setNotification(
+                    InstallSnapshotRequestProto.NotificationProto.newBuilder()
+                        .setFirstAvailableTermIndex(copy.firstAvailable().toProto()))
+                .build());
+  }
+
+  /** Ratis installs the copy. */
   @Override
   public void pause() {
+    copied = Optional.empty();
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
@@ -251,6 +305,7 @@ final class ReplicaMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
     LogEntryProto entry = context.getLogEntry();
     var data = entry.getStateMachineLogEntry().getLogData();
+    markSynced(entry.getIndex());
     Applied applied;
     if (context.getStateMachineContext() instanceof PendingEntry call) {
       applied = replica.apply(entry.getTerm(), entry.getIndex(), call.command(), data.size());
@@ -261,6 +316,17 @@ final class ReplicaMachine extends BaseStateMachine {
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
     }
     return CompletableFuture.completedFuture(Message.EMPTY);
+  }
+
+  /** Ratis applies only what it counts as flushed, which is too much during a truncation. */
+  private void markSynced(long index) {
+    try {
+      if (!truncating && division().getRaftLog().getFlushIndex() >= index) {
+        mark.raise(index);
+      }
+    } catch (IOException e) {
+      fatal.die(replica.name() + " cannot write the mark of its consensus log", e);
+    }
   }
 
   private Command decode(LogEntryProto entry) {
@@ -274,6 +340,7 @@ final class ReplicaMachine extends BaseStateMachine {
 
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
+    markSynced(index);
     replica.skip(term, index);
     super.notifyTermIndexUpdated(term, index);
   }
@@ -342,14 +409,33 @@ final class ReplicaMachine extends BaseStateMachine {
     // next.
     last = lastNow();
     ended = true;
-    if (!closing) {
-      log.warn("{}: Raft has ended this replica; it takes no part any more", replica.name());
-    }
     try {
-      replica.store().close();
+      if (!closing && wasRemoved()) {
+        log.warn("{}: this replica is no member any more, and has ended", replica.name());
+      } else if (!closing) {
+        // The next start opens it again, or finds the damage.
+        fatal.die(
+            replica.name() + " has failed",
+            new IOException("Raft has ended this replica after the error that it has logged"));
+      }
     } finally {
-      CacheEviction.stop(division());
+      mark.close();
+      try {
+        replica.store().close();
+      } finally {
+        RatisInternals.stopCacheEviction(division());
+      }
     }
+  }
+
+  /**
+   * A replica learns of its removal from its log, or as a candidate from the reply of a peer. Ratis
+   * then applies all that is committed before it ends the replica.
+   */
+  private boolean wasRemoved() {
+    RaftServer.Division self = division();
+    return (self.getInfo().isCandidate() || self.getRaftConf().getPeer(self.getId()) == null)
+        && self.getInfo().getLastAppliedIndex() >= self.getRaftLog().getLastCommittedIndex();
   }
 
   /** The last entry that this replica has, and may have acknowledged; not before the true one. */
@@ -382,6 +468,9 @@ final class ReplicaMachine extends BaseStateMachine {
       }
     });
   }
+
+  /** The notification for which files were fetched, and the term in which it came. */
+  private record Copy(long term, TermIndex firstAvailable) {}
 
   /** The checkpoint that is Ratis's snapshot; its files are the replica's own affair. */
   private record Checkpoint(TermIndex termIndex) implements SnapshotInfo {

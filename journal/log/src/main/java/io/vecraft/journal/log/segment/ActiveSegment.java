@@ -77,7 +77,7 @@ final class ActiveSegment implements AutoCloseable {
     ByteBuffer chunk = ByteBuffer.allocate(1 << 20);
     for (long at = SegmentHeader.BYTES; at < end; ) {
       chunk.clear().limit((int) Math.min(chunk.capacity(), end - at));
-      at += file.read(chunk, at);
+      at += SectorReads.read(file, segment.path().toString(), chunk, at);
       fileCrc.update(chunk.flip());
     }
   }

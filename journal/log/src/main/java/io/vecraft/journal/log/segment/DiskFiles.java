@@ -2,6 +2,7 @@ package io.vecraft.journal.log.segment;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.vecraft.common.DurableFiles;
 import io.vecraft.common.FileIdentity;
 import java.io.File;
 import java.io.IOException;
@@ -24,7 +25,7 @@ public final class DiskFiles implements FileAccess {
 
   @Override
   public void makeDirectories(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    DurableFiles.createDirectories(directory);
   }
 
   @Override
@@ -85,9 +86,7 @@ public final class DiskFiles implements FileAccess {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    DurableFiles.sync(directory);
   }
 
   @Override

@@ -8,7 +8,10 @@ import java.util.List;
 /** The file system as the segments use it: small, so that tests can make it fail. */
 public interface FileAccess {
 
-  /** Creates a directory and its parents, if they are missing. Only for the start of a journal. */
+  /**
+   * Creates a directory and its parents, if they are missing, and makes all their names durable.
+   * Only for the start of a journal.
+   */
   void makeDirectories(Path directory) throws IOException;
 
   /**
@@ -54,7 +57,10 @@ public interface FileAccess {
     /** Writes everything that remains. */
     void write(ByteBuffer source, long position) throws IOException;
 
-    /** Reads until the buffer is full or the file ends; returns the number of bytes read. */
+    /**
+     * Reads until the buffer is full or the file ends; returns the number of bytes read. After a
+     * failure, the buffer has what was read before it.
+     */
     int read(ByteBuffer target, long position) throws IOException;
 
     long size() throws IOException;

@@ -43,7 +43,15 @@ final class FlushMark implements AutoCloseable {
   /** The mark; empty if there is none or it cannot be read. */
   Optional<Mark> read(Path directory) throws IOException {
     ByteBuffer b = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    int got = file.read(b, 0);
+    int got;
+    try {
+      got = SectorReads.read(file, directory.resolve(NAME).toString(), b, 0);
+    } catch (SegmentDamage e) {
+      log.warn("{}; the end of the log is judged without it", e.line());
+      // A write into the bad sector would have to read it first.
+      file.truncate(0);
+      return Optional.empty();
+    }
     if (got == 0) {
       return Optional.empty();
     }

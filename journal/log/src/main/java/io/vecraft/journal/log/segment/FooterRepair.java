@@ -5,7 +5,6 @@ import io.vecraft.journal.log.segment.FileAccess.OpenFile;
 import io.vecraft.journal.log.segment.FlushMark.Mark;
 import io.vecraft.proto.journal.Record;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,8 +15,6 @@ import java.util.OptionalInt;
  * mark, names the checksum of the last.
  */
 final class FooterRepair {
-  private static final int COPY_BYTES = 1 << 20;
-
   private final SegmentSettings settings;
   private final FileAccess files;
 
@@ -57,7 +54,7 @@ final class FooterRepair {
         files.delete(copy);
         return Optional.empty();
       }
-      copy(damaged, target, rebuilt.end());
+      SectorReads.copy(damaged, path.toString(), target, 0, rebuilt.end());
       rebuilt.recoverFileCrc();
       return Optional.of(rebuilt.seal(files, state.snapshot()));
     } catch (SegmentDamage headerToo) {
@@ -99,14 +96,5 @@ final class FooterRepair {
                 && m.position() == rebuilt.end()
                 && m.lastCrc() == rebuilt.lastCrc())
         .isPresent();
-  }
-
-  private static void copy(OpenFile from, OpenFile to, long end) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(COPY_BYTES);
-    for (long at = 0; at < end; at += chunk.limit()) {
-      chunk.clear().limit((int) Math.min(COPY_BYTES, end - at));
-      from.read(chunk, at);
-      to.write(chunk.flip(), at);
-    }
   }
 }

@@ -100,9 +100,10 @@ final class FrameReader {
    * Looks behind a damaged place for a whole frame of a batch that began behind it.
    *
    * @return its position, or -1: then all that follows can be the rest of one torn batch
+   * @throws SegmentDamage at a place that cannot be read, which may hide such a frame
    */
   long resync(long damagedAt) throws IOException {
-    for (long at = damagedAt + 1; at + Frames.HEADER_BYTES <= end; at++) {
+    for (long at = damagedAt + 1; at + Integer.BYTES <= end; at++) {
       require(at, Integer.BYTES);
       if (buffer.getInt((int) (at - bufferStart)) == Frames.MAGIC
           && load(at).isEmpty()
@@ -157,11 +158,17 @@ final class FrameReader {
       buffer = ByteBuffer.allocate(want).order(ByteOrder.LITTLE_ENDIAN);
     }
     buffer.clear().limit(want);
-    int got = file.read(buffer, at);
+    String reason = "the file ends early";
+    try {
+      SectorReads.read(file, name, buffer, at);
+    } catch (SegmentDamage unreadable) {
+      // The frames before that place are whole.
+      reason = "byte " + unreadable.position() + " " + unreadable.reason();
+    }
     buffer.flip();
     bufferStart = at;
-    if (got < count) {
-      throw new SegmentDamage(name, at, "the file ends early");
+    if (buffer.limit() < count) {
+      throw new SegmentDamage(name, at, reason);
     }
   }
 }

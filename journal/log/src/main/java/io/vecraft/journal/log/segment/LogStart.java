@@ -1,6 +1,5 @@
 package io.vecraft.journal.log.segment;
 
-import io.vecraft.journal.log.segment.FileAccess.OpenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,14 +29,11 @@ record LogStart(long firstOffset, int previousCrc) {
    */
   static LogStart read(FileAccess files, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
-    if (!files.exists(path)) {
+    Optional<ByteBuffer> content = WholeFile.read(files, path, BYTES + 1);
+    if (content.isEmpty()) {
       return START;
     }
-    ByteBuffer b = ByteBuffer.allocate(BYTES + 1).order(ByteOrder.LITTLE_ENDIAN);
-    try (OpenFile file = files.open(path, false)) {
-      file.read(b, 0);
-    }
-    b.flip();
+    ByteBuffer b = content.get().order(ByteOrder.LITTLE_ENDIAN);
     if (b.limit() != BYTES
         || b.getInt(0) != VERSION
         || b.getInt(16) != checksum(b.slice(0, BYTES - Integer.BYTES))) {
@@ -51,16 +47,7 @@ record LogStart(long firstOffset, int previousCrc) {
     ByteBuffer b = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
     b.putInt(VERSION).putLong(firstOffset).putInt(previousCrc);
     b.putInt(checksum(b.slice(0, BYTES - Integer.BYTES))).flip();
-    Path temporary = directory.resolve(NAME + ".new");
-    if (files.exists(temporary)) {
-      files.delete(temporary);
-    }
-    try (OpenFile file = files.create(temporary)) {
-      file.write(b, 0);
-      file.sync();
-    }
-    files.rename(temporary, directory.resolve(NAME));
-    files.syncDirectory(directory);
+    WholeFile.write(files, directory, NAME, b);
   }
 
   /** Forgets it: the log begins anew. */

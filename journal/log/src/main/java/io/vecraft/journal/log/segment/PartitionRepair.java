@@ -10,7 +10,6 @@ import io.vecraft.journal.log.segment.FlushMark.Mark;
 import io.vecraft.proto.journal.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,6 @@ public final class PartitionRepair {
   private static final String UNFINISHED = ".repairing";
   private static final String REPAIRED = ".repaired";
   private static final String DAMAGED = ".damaged";
-  private static final int COPY_BYTES = 1 << 20;
 
   private final SegmentSettings settings;
   private final PartitionSettings partition;
@@ -126,8 +124,9 @@ public final class PartitionRepair {
    * The state of a log that was cut cannot be replayed: it is in the footer of its first segment.
    */
   private void copyBeginning(NavigableMap<Long, Path> segments) throws IOException {
-    if (files.exists(directory.resolve(Salvage.FILE))) {
-      copy(directory.resolve(Salvage.FILE));
+    List<String> losses = new Salvage(settings, files).losses();
+    if (!losses.isEmpty()) {
+      Salvage.write(files, unfinished, losses);
     }
     if (segments.firstKey() == 1) {
       return;
@@ -147,11 +146,7 @@ public final class PartitionRepair {
   private void copy(Path path) throws IOException {
     try (OpenFile from = files.open(path, false);
         OpenFile to = files.create(unfinished.resolve(path.getFileName()))) {
-      ByteBuffer chunk = ByteBuffer.allocate(COPY_BYTES);
-      for (long at = 0; at < from.size(); at += chunk.limit()) {
-        from.read(chunk.clear(), at);
-        to.write(chunk.flip(), at);
-      }
+      SectorReads.copy(from, path.toString(), to, 0, from.size());
       to.sync();
     }
   }

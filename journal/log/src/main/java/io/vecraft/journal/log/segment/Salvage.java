@@ -21,7 +21,8 @@ final class Salvage {
   private static final String ASIDE = ".damaged";
   private static final String PREFIX = "incarnation ";
   private static final Logger log = LoggerFactory.getLogger(Salvage.class);
-  private static final int COPY_BYTES = 1 << 20;
+  private static final String KEPT = ".prefix";
+  private static final int LOSSES_BYTES_MAX = 1 << 20;
 
   private final SegmentSettings settings;
   private final FileAccess files;
@@ -34,13 +35,33 @@ final class Salvage {
   /** The losses that were ever accepted, one line each. */
   List<String> losses() throws IOException {
     Path path = settings.directory().resolve(FILE);
-    if (!files.exists(path)) {
+    try {
+      return WholeFile.read(files, path, LOSSES_BYTES_MAX)
+          .map(b -> StandardCharsets.UTF_8.decode(b).toString().lines().toList())
+          .orElse(List.of());
+    } catch (SegmentDamage e) {
+      log.warn("{}; the list of accepted losses is ignored", e.line());
       return List.of();
     }
-    try (OpenFile file = files.open(path, false)) {
-      ByteBuffer b = ByteBuffer.allocate((int) Math.min(file.size(), 1 << 20));
-      file.read(b, 0);
-      return StandardCharsets.UTF_8.decode(b.flip()).toString().lines().toList();
+  }
+
+  static void write(FileAccess files, Path directory, List<String> losses) throws IOException {
+    ByteBuffer lines = StandardCharsets.UTF_8.encode(String.join("\n", losses) + "\n");
+    WholeFile.write(files, directory, FILE, lines);
+  }
+
+  /** Puts the kept records in place if a crash came after their segment was quarantined. */
+  void complete() throws IOException {
+    List<Path> paths = files.list(settings.directory());
+    for (Path copy : paths) {
+      long first = LogStart.offset(copy).orElse(0L);
+      if (copy.toString().endsWith(KEPT)
+          && paths.stream()
+              .filter(path -> Segment.isSealed(path) || Segment.isOpen(path))
+              .allMatch(path -> LogStart.offset(path).orElse(0L) < first)) {
+        files.rename(copy, Segment.open(settings.directory(), first));
+        files.syncDirectory(settings.directory());
+      }
     }
   }
 
@@ -54,7 +75,9 @@ final class Salvage {
 
   /** Ends the log before the damage. */
   void setAside(SegmentDamage damage) throws IOException {
-    record(PREFIX + settings.incarnation() + ": " + damage.line());
+    var losses = new ArrayList<>(losses());
+    losses.add(PREFIX + settings.incarnation() + ": " + damage.line());
+    write(files, settings.directory(), losses);
     log.error("accepted loss: {}", damage.line());
     Path damaged = Path.of(damage.file());
     var later = new ArrayList<Path>();
@@ -84,7 +107,7 @@ final class Salvage {
       aside(damaged);
       return;
     }
-    Path copy = damaged.resolveSibling(damaged.getFileName() + ".prefix");
+    Path copy = damaged.resolveSibling(damaged.getFileName() + KEPT);
     if (files.exists(copy)) {
       files.delete(copy);
     }
@@ -94,18 +117,18 @@ final class Salvage {
       first = header.firstOffset();
       long end = Math.min(before, wholeRecords(from, damaged, header));
       try (OpenFile to = files.create(copy)) {
-        ByteBuffer chunk = ByteBuffer.allocate(COPY_BYTES);
-        for (long at = 0; at < end; at += chunk.limit()) {
-          chunk.clear().limit((int) Math.min(COPY_BYTES, end - at));
-          from.read(chunk, at);
-          to.write(chunk.flip(), at);
-        }
+        SectorReads.copy(from, damaged.toString(), to, 0, end);
         to.sync();
       }
     } catch (SegmentDamage header) {
+      if (files.exists(copy)) {
+        files.delete(copy);
+        files.syncDirectory(settings.directory());
+      }
       aside(damaged);
       return;
     }
+    files.syncDirectory(settings.directory());
     aside(damaged);
     files.rename(copy, Segment.open(settings.directory(), first));
   }
@@ -136,16 +159,8 @@ final class Salvage {
       target = path.resolveSibling(path.getFileName() + ASIDE + "-" + i);
     }
     files.rename(path, target);
-    log.error("{} is quarantined as {}", path, target.getFileName());
-  }
-
-  private void record(String loss) throws IOException {
-    Path path = settings.directory().resolve(FILE);
-    boolean exists = files.exists(path);
-    try (OpenFile file = exists ? files.open(path, true) : files.create(path)) {
-      file.write(ByteBuffer.wrap((loss + "\n").getBytes(StandardCharsets.UTF_8)), file.size());
-      file.sync();
-    }
+    // A loss of power must not keep a later rename without this one.
     files.syncDirectory(settings.directory());
+    log.error("{} is quarantined as {}", path, target.getFileName());
   }
 }

@@ -65,18 +65,18 @@ record SealedSegment(Segment segment, SegmentFooter footer, long bytes) {
       if (segment.verify(file, footer.recordsEnd()) != footer.lastCrc()) {
         throw new SegmentDamage(name, footer.recordsEnd(), "the last record is not the one sealed");
       }
-      if (checksum(file, footer.recordsEnd()) != footer.fileCrc()) {
+      if (checksum(file, name, footer.recordsEnd()) != footer.fileCrc()) {
         throw new SegmentDamage(name, 0, "the checksum of the file is wrong");
       }
     }
   }
 
-  private static int checksum(OpenFile file, long end) throws IOException {
+  private static int checksum(OpenFile file, String name, long end) throws IOException {
     var crc = new CRC32C();
     ByteBuffer chunk = ByteBuffer.allocate(1 << 20);
     for (long at = 0; at < end; ) {
       chunk.clear().limit((int) Math.min(chunk.capacity(), end - at));
-      int got = file.read(chunk, at);
+      int got = SectorReads.read(file, name, chunk, at);
       if (got == 0) {
         break;
       }

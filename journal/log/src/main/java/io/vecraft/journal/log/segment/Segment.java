@@ -43,7 +43,7 @@ record Segment(Path path, SegmentHeader header, int headerCrc, SparseIndex index
   /** Reads a header. */
   static SegmentHeader readHeader(OpenFile file, String name) throws IOException {
     ByteBuffer b = ByteBuffer.allocate(SegmentHeader.BYTES);
-    file.read(b, 0);
+    SectorReads.read(file, name, b, 0);
     return SegmentHeader.decode(name, b.flip());
   }
 

@@ -126,7 +126,7 @@ record SegmentFooter(
   private static ByteBuffer bytes(OpenFile file, String name, long position, int count)
       throws IOException {
     ByteBuffer b = ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN);
-    if (file.read(b, position) < count) {
+    if (SectorReads.read(file, name, b, position) < count) {
       throw new SegmentDamage(name, position, "the file ends early");
     }
     return b.flip();

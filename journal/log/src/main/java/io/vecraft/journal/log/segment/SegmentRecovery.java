@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The open segment, at most one: every record is verified. At the first that is not whole, it
  *       is <em>damage</em> if the flush mark is behind it, or if a whole record of a later batch
  *       follows (which was only written after this one had been flushed); else the batch was torn
- *       before anybody was told of it, and is cut.
+ *       before anybody was told of it, and is cut. A place that cannot be read is never cut.
  *   <li>Where the store is opened at an offset up to which it was synced, that decides instead:
  *       what is not whole up to there is damage, what is behind is cut whatever it is.
  *   <li>The state: that of the last footer, the requests of as many footers as the dedup window
@@ -65,6 +65,7 @@ final class SegmentRecovery {
 
   Recovered recover() throws IOException {
     var salvage = new Salvage(settings, files);
+    salvage.complete();
     while (true) {
       try {
         return attempt(salvage.losses());
@@ -150,6 +151,7 @@ final class SegmentRecovery {
       }
       if (beginning.isAfter(path)) {
         files.delete(path);
+        files.syncDirectory(settings.directory());
       } else {
         paths.add(path);
       }
@@ -299,6 +301,11 @@ final class SegmentRecovery {
         mark.filter(m -> m.firstOffset() == header.firstOffset())
             .map(Mark::position)
             .orElse((long) SegmentHeader.BYTES);
+    if (lastOffset.isEmpty()) {
+      // After a sync has failed, Linux keeps its pages in memory, and no later sync writes them.
+      // This comes first, so that the bytes which are verified are those that become durable.
+      SectorReads.copy(file, name, file, flushed > SegmentHeader.BYTES ? flushed : 0, file.size());
+    }
     replay(active, name, state, flushed);
     active.recoverFileCrc();
     // What was written and not flushed when the process died must not get lost by a crash to come.

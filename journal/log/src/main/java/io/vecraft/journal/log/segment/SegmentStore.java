@@ -123,6 +123,9 @@ public final class SegmentStore implements AutoCloseable {
       OptionalLong lastOffset) {
     try {
       files.makeDirectory(settings.directory());
+      // Also if it existed: the previous process may have ended between a change and its sync.
+      files.syncDirectory(settings.directory().toAbsolutePath().resolveSibling(""));
+      files.syncDirectory(settings.directory());
       FlushMark mark = FlushMark.open(files, settings.directory());
       var recovered = new SegmentRecovery(settings, files, mark, partition, lastOffset).recover();
       return new Opened(

@@ -3,9 +3,9 @@ package io.vecraft.journal.log.server;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.segment.FileAccess;
-import io.vecraft.journal.log.segment.FileAccess.OpenFile;
+import io.vecraft.journal.log.segment.SegmentDamage;
+import io.vecraft.journal.log.segment.WholeFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,14 +28,11 @@ final class CheckedFile {
    * @throws VecraftException {@code data_damaged}
    */
   static Optional<String> read(FileAccess files, Path path, int maxBytes) throws IOException {
-    if (!files.exists(path)) {
-      return Optional.empty();
+    Optional<String> stored = text(files, path, maxBytes + CHECKSUM_BYTES);
+    if (stored.isEmpty()) {
+      return stored;
     }
-    ByteBuffer b = ByteBuffer.allocate(maxBytes + CHECKSUM_BYTES);
-    try (OpenFile file = files.open(path, false)) {
-      file.read(b, 0);
-    }
-    String text = StandardCharsets.UTF_8.decode(b.flip()).toString();
+    String text = stored.get();
     int last = text.lastIndexOf(CHECKSUM);
     if (last < 0 || !text.substring(last).equals(checksumLine(text.substring(0, last)))) {
       throw damaged(path, "its checksum is wrong");
@@ -43,20 +40,21 @@ final class CheckedFile {
     return Optional.of(text.substring(0, last));
   }
 
+  /** The first bytes of any text file; throws {@code data_damaged} if they cannot be read. */
+  static Optional<String> text(FileAccess files, Path path, int maxBytes) throws IOException {
+    try {
+      return WholeFile.read(files, path, maxBytes)
+          .map(bytes -> StandardCharsets.UTF_8.decode(bytes).toString());
+    } catch (SegmentDamage e) {
+      throw e.toVecraft();
+    }
+  }
+
   /** Puts lines in the place of what it has, atomically and durably. */
   static void write(FileAccess files, Path directory, String name, String lines)
       throws IOException {
-    Path temporary = directory.resolve(name + ".new");
-    if (files.exists(temporary)) {
-      files.delete(temporary);
-    }
-    String text = lines + checksumLine(lines);
-    try (OpenFile file = files.create(temporary)) {
-      file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
-      file.sync();
-    }
-    files.rename(temporary, directory.resolve(name));
-    files.syncDirectory(directory);
+    WholeFile.write(
+        files, directory, name, StandardCharsets.UTF_8.encode(lines + checksumLine(lines)));
   }
 
   private static String checksumLine(String lines) {

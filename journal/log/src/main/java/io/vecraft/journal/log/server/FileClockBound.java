@@ -7,12 +7,17 @@ import io.vecraft.journal.log.segment.DiskFiles;
 import io.vecraft.journal.log.segment.FatalError;
 import io.vecraft.journal.log.segment.FileAccess;
 import io.vecraft.journal.log.segment.FileAccess.OpenFile;
+import io.vecraft.journal.log.segment.SectorReads;
+import io.vecraft.journal.log.segment.SegmentDamage;
+import io.vecraft.journal.log.segment.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The bound of a clock member in the journal's directory, file {@value #FILE}: two slots, a page
@@ -22,6 +27,7 @@ import java.util.zip.CRC32C;
  */
 public final class FileClockBound implements ClockBound, AutoCloseable {
   static final String FILE = "clock";
+  private static final Logger LOG = LoggerFactory.getLogger(FileClockBound.class);
   private static final int SLOT_BYTES = 40;
   private static final int SLOT_DISTANCE = 4096;
   private static final int FORMAT = 1;
@@ -78,29 +84,28 @@ public final class FileClockBound implements ClockBound, AutoCloseable {
         throw new VecraftException(
             ErrorCode.DATA_DAMAGED, path + " is missing: stamps might be given a second time");
       }
-      Path temporary = directory.resolve(FILE + ".new");
-      if (files.exists(temporary)) {
-        files.delete(temporary);
-      }
-      try (OpenFile made = files.create(temporary)) {
-        made.write(slot(Saved.NEW, 1, ByteBuffer.allocate(SLOT_BYTES)), 0);
-        made.sync();
-      }
-      files.rename(temporary, path);
-      files.syncDirectory(directory);
+      files.makeDirectories(directory);
+      create(files, directory, Saved.NEW);
     }
     OpenFile file = files.open(path, true);
     ByteBuffer newest = ByteBuffer.allocate(0);
     long sequence = 0;
-    for (int i = 0; i < 2; i++) {
+    long newestAt = 0;
+    boolean hasBadSector = false;
+    for (long at = 0; at <= SLOT_DISTANCE; at += SLOT_DISTANCE) {
       ByteBuffer b = ByteBuffer.allocate(SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-      int got = file.read(b, (long) i * SLOT_DISTANCE);
-      b.flip();
-      if (got == SLOT_BYTES
+      try {
+        SectorReads.read(file, path.toString(), b, at);
+      } catch (SegmentDamage e) {
+        LOG.warn("{}; the other slot is used", e.line());
+        hasBadSector = true;
+      }
+      if (b.flip().limit() == SLOT_BYTES
           && b.getInt(SLOT_BYTES - 4) == checksum(b)
           && b.getInt(0) == FORMAT
           && b.getLong(8) > sequence) {
         newest = b;
+        newestAt = at;
         sequence = b.getLong(8);
       }
     }
@@ -109,7 +114,19 @@ public final class FileClockBound implements ClockBound, AutoCloseable {
       throw new VecraftException(ErrorCode.DATA_DAMAGED, path + ": both slots are damaged");
     }
     var saved = new Saved(newest.getLong(16), newest.getLong(24), newest.getInt(4) != 0);
+    if (hasBadSector) {
+      file.close();
+      create(files, directory, saved);
+      return new FileClockBound(files.open(path, true), fatal, lock, saved, 1);
+    }
+    // If its sync has failed, the slot is only in memory, and no later sync writes it.
+    file.write(newest, newestAt);
+    file.sync();
     return new FileClockBound(file, fatal, lock, saved, sequence);
+  }
+
+  private static void create(FileAccess files, Path directory, Saved saved) throws IOException {
+    WholeFile.write(files, directory, FILE, slot(saved, 1, ByteBuffer.allocate(SLOT_BYTES)));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Threads;
+import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
@@ -92,6 +93,7 @@ public final class GrpcJournalService extends JournalServiceGrpc.JournalServiceI
     call.setOnReadyHandler(ready::release);
     call.setOnCancelHandler(ready::release);
     try {
+      requireMember(request.getPartition());
       JournalApi.Subscription subscription =
           journal.tail(
               request,
@@ -122,6 +124,18 @@ public final class GrpcJournalService extends JournalServiceGrpc.JournalServiceI
       }
     } catch (RuntimeException e) {
       call.onError(toGrpc(e));
+    }
+  }
+
+  /**
+   * A replica that waits to be added has nothing to send. A client that stayed with it might never
+   * learn who leads, and a controller could then not add it.
+   */
+  private void requireMember(int partition) {
+    if (journal.status().getPartitionsList().stream()
+        .anyMatch(one -> one.getPartition() == partition && one.getReplicasCount() == 0)) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE, "this node is no member of partition " + partition + " yet");
     }
   }
 

@@ -109,6 +109,7 @@ record JournalOpener(JournalConfig config, StampClock clock, FileAccess files) {
           ErrorCode.DATA_DAMAGED, config.directory().resolve(ClusterIdentity.FILE) + " is missing");
     }
     ClusterIdentity created = opener.newIdentity();
+    files.makeDirectories(config.directory());
     created.write(files, config.directory());
     return created;
   }

@@ -136,6 +136,7 @@ public final class JournalRestore {
           held = held.added(number, replica.members());
         }
       }
+      files.syncDirectory(raft.directory());
       held.write(restore.files, config.directory());
       identity.write(restore.files, config.directory());
     } catch (IOException e) {

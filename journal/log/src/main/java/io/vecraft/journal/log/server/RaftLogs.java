@@ -46,6 +46,14 @@ final class RaftLogs implements LogOpener {
   private static final long PENDING_PART = 16;
 
   private static final long PENDING_BYTES_MAX = 64L << 20;
+
+  /**
+   * The largest append with what frames it. Ratis also reads its log with this limit, so no setting
+   * may lower it. Every partition has a buffer of that size.
+   */
+  private static final int ENTRY_BYTES =
+      Math.toIntExact(JournalLimits.REPLICA_DEFAULTS.appendBytes()) + (64 << 10);
+
   private static final Duration STORE_AGAIN_AFTER = Duration.ofMillis(200);
 
   private final JournalConfig config;
@@ -125,23 +133,12 @@ final class RaftLogs implements LogOpener {
     return RaftConfig.defaults(
             replica.self(), replica.members(), replica.cluster().clusterId(), consensus(config))
         .withElectionTimeout(replica.electionTimeoutMin(), replica.electionTimeoutMax())
-        .withEntryBytes(entryBytes(config.limits()))
+        .withEntryBytes(ENTRY_BYTES)
         .withLogBytes(logBytes)
         .withPendingBytes(Math.min(PENDING_BYTES_MAX, logBytes / PENDING_PART))
         // Leaders refuse appends at the whole reserve: this is for a follower with less space.
         .withReserveBytes(config.limits().diskReserveBytes() / 2)
         .withTls(replica.tls());
-  }
-
-  /**
-   * An entry of the largest append, or of a full batch of small ones with what frames them. Every
-   * partition has a buffer of that size: an append larger than those of {@link
-   * JournalLimits#REPLICA_DEFAULTS} is refused, whatever the limits say.
-   */
-  private static int entryBytes(JournalLimits limits) {
-    long append = Math.min(limits.appendBytes(), JournalLimits.REPLICA_DEFAULTS.appendBytes());
-    return Math.toIntExact(
-        Math.max(append, limits.batchBytes() + limits.batchBytes() / 2) + (64 << 10));
   }
 
   @Override

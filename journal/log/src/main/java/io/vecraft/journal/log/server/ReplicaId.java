@@ -4,10 +4,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.segment.DiskFiles;
 import io.vecraft.journal.log.segment.FileAccess;
-import io.vecraft.journal.log.segment.FileAccess.OpenFile;
+import io.vecraft.journal.log.segment.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,17 +27,13 @@ public record ReplicaId(String token, String id) {
 
   /** What a directory has. */
   public static Optional<ReplicaId> read(Path directory) {
-    FileAccess files = new DiskFiles();
     Path path = directory.resolve(FILE);
     try {
-      if (!files.exists(path)) {
+      Optional<String> stored = CheckedFile.text(new DiskFiles(), path, MAX_BYTES);
+      if (stored.isEmpty()) {
         return Optional.empty();
       }
-      ByteBuffer b = ByteBuffer.allocate(MAX_BYTES);
-      try (OpenFile file = files.open(path, false)) {
-        file.read(b, 0);
-      }
-      String text = StandardCharsets.UTF_8.decode(b.flip()).toString();
+      String text = stored.get();
       if (!text.matches("token [0-9a-f-]{36}\n|[A-Za-z0-9._-]+(~[0-9]+)?\n")) {
         throw new VecraftException(ErrorCode.DATA_DAMAGED, path + ": is no id of a replica");
       }
@@ -55,18 +50,10 @@ public record ReplicaId(String token, String id) {
   /** Puts this in the place of what the directory has, atomically and durably. */
   public void write(Path directory) {
     FileAccess files = new DiskFiles();
-    Path temporary = directory.resolve(FILE + ".new");
     String text = (id.isEmpty() ? TOKEN + token : id) + "\n";
     try {
-      if (files.exists(temporary)) {
-        files.delete(temporary);
-      }
-      try (OpenFile file = files.create(temporary)) {
-        file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
-        file.sync();
-      }
-      files.rename(temporary, directory.resolve(FILE));
-      files.syncDirectory(directory);
+      files.makeDirectories(directory);
+      WholeFile.write(files, directory, FILE, StandardCharsets.UTF_8.encode(text));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the id in " + directory, e);
     }

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.server;
 
+import io.vecraft.common.DurableFiles;
 import io.vecraft.journal.catalog.Findings;
 import io.vecraft.journal.log.raft.RaftLog;
 import io.vecraft.journal.log.segment.SegmentFile;
@@ -57,7 +58,10 @@ final class StrayFiles {
 
   private static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> WITH_RECORDS.matcher(name(file)).matches()).toList();
+      List<Path> found = files.filter(file -> WITH_RECORDS.matcher(name(file)).matches()).toList();
+      // What was not found must not return with a loss of power, whichever process deleted it.
+      DurableFiles.syncFolder(directory);
+      return found;
     } catch (NoSuchFileException e) {
       return List.of();
     }

@@ -58,14 +58,15 @@ public final class RaftCluster implements AutoCloseable {
 
   private static final Executor THREADS = Thread.ofPlatform()::start;
   private static final Comparator<Path> BY_AGE =
-      Comparator.comparing(file -> file.endsWith("applied") ? 0 : 1);
+      Comparator.comparing(file -> file.endsWith("applied") || file.endsWith(LogMark.NAME) ? 0 : 1);
 
   private static final Set<ErrorCode> AGAIN =
       Set.of(ErrorCode.NOT_LEADER, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.UNAVAILABLE);
 
   private final Path directory;
   private final List<PartitionSettings> partitions;
-  private final UnaryOperator<RaftConfig> changes;
+  private final int firstCount;
+  private final UnaryOperator<RaftMember> route;
   private final List<RaftMember> members;
   private final Map<String, RaftNode> nodes = new ConcurrentSkipListMap<>();
   private final Map<String, Map<Integer, RaftLog>> logs = new ConcurrentSkipListMap<>();
@@ -73,16 +74,39 @@ public final class RaftCluster implements AutoCloseable {
   /** What replicas that are started from now on have had before they were deleted, by their ids. */
   final Map<String, EntryPosition> floors = new ConcurrentHashMap<>();
 
+  /** The settings of replicas that are started from now on. */
+  volatile UnaryOperator<RaftConfig> changes;
+
+  /** The directories of replicas that do not have the usual one, by their ids. */
+  final Map<String, Path> directories = new ConcurrentHashMap<>();
+
   /** What would have ended the process. */
   public final ConcurrentLinkedQueue<String> fatal = new ConcurrentLinkedQueue<>();
 
   public RaftCluster(
       Path directory, List<PartitionSettings> partitions, UnaryOperator<RaftConfig> changes) {
+    this(directory, partitions, changes, 3, UnaryOperator.identity());
+    List.of("a", "b", "c").forEach(this::start);
+  }
+
+  /**
+   * A cluster of which nothing runs yet.
+   *
+   * @param firstCount of the replicas that it is made with
+   * @param route how the others reach one of those
+   */
+  RaftCluster(
+      Path directory,
+      List<PartitionSettings> partitions,
+      UnaryOperator<RaftConfig> changes,
+      int firstCount,
+      UnaryOperator<RaftMember> route) {
+    this.firstCount = firstCount;
+    this.route = route;
     this.directory = directory;
     this.partitions = partitions;
     this.changes = changes;
     this.members = members(List.of("a", "b", "c", "d", "a~2"));
-    List.of("a", "b", "c").forEach(this::start);
   }
 
   /**
@@ -105,7 +129,15 @@ public final class RaftCluster implements AutoCloseable {
   }
 
   public Path directory(String id) {
-    return directory.resolve(id);
+    return directories.getOrDefault(id, directory.resolve(id));
+  }
+
+  /** The first replicas, as a node reaches them. */
+  private List<RaftMember> first(String id) {
+    return members.stream()
+        .limit(firstCount)
+        .map(member -> member.id().equals(id) ? member : route.apply(member))
+        .toList();
   }
 
   /** Starts a replica on what its directory holds. */
@@ -127,11 +159,12 @@ public final class RaftCluster implements AutoCloseable {
     RaftMember self = member(id);
     RaftConfig config =
         changes.apply(
-            RaftConfig.defaults(self, members.subList(0, 3), CLUSTER, directory(id).resolve("raft"))
+            RaftConfig.defaults(self, first(id), CLUSTER, directory(id).resolve("raft"))
                 .withElectionTimeout(Duration.ofMillis(300), Duration.ofMillis(600)));
+    Path name = directory(id).getFileName();
     FatalError die =
         (what, cause) -> {
-          fatal.add(id + ": " + what + ": " + cause);
+          fatal.add(name + ": " + what + ": " + cause);
           throw new IllegalStateException(what, cause);
         };
     RaftNode node = RaftNode.open(config, files, die, MachineTime.SYSTEM);
@@ -168,7 +201,7 @@ public final class RaftCluster implements AutoCloseable {
           node.add(
               segments,
               partition,
-              members.subList(0, 3),
+              first(id),
               floors.getOrDefault(id, EntryPosition.NONE),
               1000,
               () -> {}));
@@ -206,7 +239,7 @@ public final class RaftCluster implements AutoCloseable {
 
   private static void copy(Path from, Path to) {
     try (var files = Files.walk(from)) {
-      // The checkpoint before what it speaks of.
+      // The checkpoint and the mark before what they speak of.
       for (Path file : files.sorted(BY_AGE).toList()) {
         Path target = to.resolve(from.relativize(file).toString());
         if (Files.isDirectory(file)) {

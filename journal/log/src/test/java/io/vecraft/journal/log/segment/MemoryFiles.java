@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,15 +17,22 @@ import java.util.TreeMap;
 
 /**
  * A disk in memory that can lose what was not synced, tear writes at pages, and fail. Names and
- * contents become durable apart, as on a real file system.
+ * contents become durable apart, as on a real file system. As on Linux, a sync that fails marks its
+ * pages clean: they can still be read, and no later sync writes them.
  */
-final class MemoryFiles implements FileAccess {
+public final class MemoryFiles implements FileAccess {
   private static final int PAGE = 64;
 
   /** Content as programs see it, and as it would be after a loss of power. */
   private static final class Node {
     byte[] cached = new byte[0];
     byte[] durable = new byte[0];
+
+    /** Pages that the next sync writes. */
+    final BitSet dirty = new BitSet();
+
+    /** Pages that cannot be read. */
+    final BitSet bad = new BitSet();
   }
 
   private Map<Path, Node> cachedNames = new TreeMap<>();
@@ -33,35 +41,46 @@ final class MemoryFiles implements FileAccess {
   private final List<Map<Path, Node>> pastNames = new ArrayList<>(List.of(new TreeMap<>()));
 
   /** Operations that change something, counted. */
-  int operations;
+  public int operations;
 
   /** The operation that fails, with half of a write done; 0 for none. */
-  int failAt;
+  public int failAt;
 
-  boolean failed;
+  public boolean failed;
+
+  /** So many of the next reads fail. */
+  int failingReads;
+
+  /** The process starts again after a failure, on a machine that has kept its power. */
+  public void restart() {
+    failAt = 0;
+    failed = false;
+  }
+
+  /** The page with a byte cannot be read from now on. */
+  public void breakSector(Path path, int at) {
+    cachedNames.get(path).bad.set(at / PAGE);
+  }
 
   /** Power is lost: of what was not synced, some pages and names are there and some are not. */
-  void losePower(Random random) {
+  public void losePower(Random random) {
     Map<Path, Node> names = pastNames.get(random.nextInt(pastNames.size()));
     for (Node node : names.values()) {
       node.cached = mixed(node, random);
       node.durable = node.cached.clone();
+      node.dirty.clear();
     }
     cachedNames = new TreeMap<>(names);
     namesAreDurable();
-    failAt = 0;
-    failed = false;
+    restart();
   }
 
   private static byte[] mixed(Node node, Random random) {
     int size = random.nextBoolean() ? node.cached.length : node.durable.length;
     byte[] mixed = new byte[size];
     for (int at = 0; at < size; at += PAGE) {
-      byte[] from = random.nextBoolean() ? node.cached : node.durable;
-      if (Arrays.equals(page(node.cached, at), page(node.durable, at))) {
-        from = node.cached;
-      }
-      byte[] page = page(from, at);
+      boolean written = random.nextBoolean() && node.dirty.get(at / PAGE);
+      byte[] page = page(written ? node.cached : node.durable, at);
       System.arraycopy(page, 0, mixed, at, Math.min(page.length, size - at));
     }
     return mixed;
@@ -233,16 +252,26 @@ final class MemoryFiles implements FileAccess {
       byte[] next = Arrays.copyOf(node.cached, Math.max(end, node.cached.length));
       System.arraycopy(bytes, 0, next, (int) position, bytes.length);
       node.cached = next;
+      node.dirty.set((int) position / PAGE, Math.ceilDiv(end, PAGE));
       if (fail) {
         throw new IOException("injected: No space left on device: " + name);
       }
     }
 
     @Override
-    public int read(ByteBuffer target, long position) {
+    public int read(ByteBuffer target, long position) throws IOException {
+      if (failingReads > 0) {
+        failingReads--;
+        throw new IOException("injected: Input/output error");
+      }
       int count = (int) Math.clamp(node.cached.length - position, 0, target.remaining());
       if (count > 0) {
-        target.put(node.cached, (int) position, count);
+        int bad = node.bad.nextSetBit((int) position / PAGE);
+        int good = bad < 0 ? count : Math.clamp((long) bad * PAGE - position, 0, count);
+        target.put(node.cached, (int) position, good);
+        if (good < count) {
+          throw new IOException("injected: Input/output error");
+        }
       }
       return count;
     }
@@ -255,13 +284,26 @@ final class MemoryFiles implements FileAccess {
     @Override
     public void truncate(long size) throws IOException {
       operation("truncate " + name);
+      node.dirty.set((int) size / PAGE, Math.max((int) size, node.cached.length) / PAGE + 1);
       node.cached = Arrays.copyOf(node.cached, (int) size);
+      node.bad.clear(Math.ceilDiv((int) size, PAGE), Integer.MAX_VALUE);
     }
 
     @Override
     public void sync() throws IOException {
+      int[] pages = node.dirty.stream().toArray();
+      if (!failed) {
+        node.dirty.clear();
+      }
       operation("sync " + name);
-      node.durable = node.cached.clone();
+      node.durable = Arrays.copyOf(node.durable, node.cached.length);
+      for (int page : pages) {
+        int at = page * PAGE;
+        if (at < node.cached.length) {
+          int count = Math.min(PAGE, node.cached.length - at);
+          System.arraycopy(node.cached, at, node.durable, at, count);
+        }
+      }
     }
 
     @Override

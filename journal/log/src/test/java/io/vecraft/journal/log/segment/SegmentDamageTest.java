@@ -311,6 +311,91 @@ final class SegmentDamageTest {
     }
   }
 
+  /** The process ends at each operation and is started again. Only then does the power fail. */
+  @Test
+  void whatARestartHasFoundSurvivesALossOfPower() {
+    int last = operationsOfARun();
+    for (int round = 0; round < 5; round++) {
+      for (int failAt = 1; failAt <= last; failAt++) {
+        var faulty = new MemoryFiles();
+        faulty.failAt = failAt;
+        assertThatThrownBy(() -> run(new Writer(faulty, false), new ArrayList<>()))
+            .hasStackTraceContaining("injected");
+        faulty.restart();
+        Writer again = new Writer(faulty, false);
+        again.stamp += Stamp.of(1_000, 0, 0);
+        again.append(Appends.fence(9));
+        List<Record> acknowledged = again.store.read(1, Integer.MAX_VALUE, Long.MAX_VALUE);
+        faulty.losePower(new Random(round * 1000L + failAt));
+        assertThat(open(faulty, false).store().read(1, Integer.MAX_VALUE, Long.MAX_VALUE))
+            .as("round %d operation %d", round, failAt)
+            .isEqualTo(acknowledged);
+      }
+    }
+  }
+
+  @Test
+  void anUnreadableSectorIsDamageAtItsPlaceAndItsLossCanBeAccepted() {
+    files()
+        .forEach((path, content) -> {
+          for (int at = 0; at < content.length; at += 64) {
+            MemoryFiles damaged = disk.copy();
+            damaged.breakSector(path, at);
+            String found = readAll(damaged);
+            if (isMark(path) || isFooterThatTheNextSegmentProves(path, content, at)) {
+              assertThat(found).as("%s byte %d", path, at).isEmpty();
+            } else {
+              assertThat(found).as("%s byte %d", path, at).contains(path + ":", "cannot be read");
+            }
+            byte[] flipped = content.clone();
+            flipped[at] ^= 1;
+            MemoryFiles alike = disk.copy();
+            alike.put(path, flipped);
+            assertThat(open(damaged, true).store().lastOffset())
+                .as("%s byte %d", path, at)
+                .isEqualTo(open(alike, true).store().lastOffset())
+                .isEqualTo(open(damaged, false).store().lastOffset());
+          }
+        });
+  }
+
+  /** The sector may hold acknowledged records, which an old flush mark does not show. */
+  @Test
+  void anUnreadableSectorIsNeverTakenForATornBatch() {
+    Path open = files().keySet().stream().filter(Segment::isOpen).findFirst().orElseThrow();
+    disk.put(DIRECTORY.resolve(FlushMark.NAME), new byte[0]);
+    disk.breakSector(open, files().get(open).length - 1);
+    assertThat(readAll(disk)).contains(open + ":", "cannot be read");
+  }
+
+  @Test
+  void aReadThatFailsOnceIsNoDamage() {
+    SegmentStore store = open(disk, false).store();
+    disk.failingReads = 1;
+    assertThat(store.scrub()).isEmpty();
+  }
+
+  @Test
+  void anInterruptedAcceptanceOfALossLosesNoMore() {
+    Path open = files().keySet().stream().filter(Segment::isOpen).findFirst().orElseThrow();
+    byte[] flipped = files().get(open).clone();
+    flipped[flipped.length - 1] ^= 1;
+    disk.put(open, flipped);
+    MemoryFiles counting = disk.copy();
+    assertThat(open(counting, true).store().lastOffset()).isEqualTo(records.size() - 1);
+    for (int round = 0; round < 10; round++) {
+      for (int failAt = 1; failAt <= counting.operations; failAt++) {
+        MemoryFiles faulty = disk.copy();
+        faulty.failAt = failAt;
+        assertThatThrownBy(() -> open(faulty, true)).hasStackTraceContaining("injected");
+        faulty.losePower(new Random(round * 1000L + failAt));
+        SegmentStore store = open(faulty, true).store();
+        assertThat(store.lastOffset()).as("operation %d", failAt).isEqualTo(records.size() - 1);
+        assertThat(store.lossIncarnation()).as("operation %d", failAt).isEqualTo(1);
+      }
+    }
+  }
+
   private int operationsOfARun() {
     var counting = new MemoryFiles();
     run(new Writer(counting, false), new ArrayList<>());

@@ -3,11 +3,13 @@ package io.vecraft.journal.log.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.hooks.CrashingFiles;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.log.Appends;
+import io.vecraft.journal.log.segment.DiskFiles;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
@@ -103,8 +105,9 @@ final class JournalCleanerTest implements ArchiveProgress {
       clock =
           QuorumClock.single(
               opened.add(FileClockBound.open(directory.resolve("clock"))), millis::get);
+      var disk = new CrashingFiles(directory);
       JournalConfig config =
-          JournalConfig.defaults(directory.resolve("journal")).withDedup(RETRIES, 1 << 20);
+          JournalConfig.defaults(disk.root().resolve("journal")).withDedup(RETRIES, 1 << 20);
       journal = JournalServer.open(config, clock);
       opened.add((AutoCloseable) () -> journal.close());
       journal.archived(this);
@@ -149,6 +152,13 @@ final class JournalCleanerTest implements ArchiveProgress {
         Files.delete(stray);
       }
       assertThat(clean()).isEmpty();
+      for (String name : List.of("damaged", "partition-003/00000000000000000001.open.damaged")) {
+        Path stray = Files.createFile(config.directory().resolve(name));
+        new DiskFiles().syncDirectory(stray.getParent());
+        Files.delete(stray);
+      }
+      assertThat(clean()).isEmpty();
+      assertThat(disk.synced().files().keySet()).noneMatch(name -> name.contains("damaged"));
 
       journal.close();
       journal = JournalServer.open(config, clock);

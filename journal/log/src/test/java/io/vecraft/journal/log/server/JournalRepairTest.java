@@ -133,6 +133,17 @@ final class JournalRepairTest {
   }
 
   @Test
+  void unreadableSectorsAreRepairedOnlyWithTheirRecords() throws IOException {
+    for (Path file : List.of(segments().get(1), segments().getLast())) {
+      disk.breakSector(file, intact.get(file).length / 2);
+    }
+    assertThatThrownBy(this::open).hasMessageContaining("cannot be read");
+    assertThatThrownBy(() -> repair(List.of())).hasMessageContaining("not in the archive");
+    assertThat(repair(expected)).containsExactly(DATA);
+    assertThat(records(1)).isEqualTo(expected);
+  }
+
+  @Test
   void flippedCutAndMissingSegmentsAreRepaired() throws IOException {
     assertThat(repair(List.of())).isEmpty();
     var random = new Random(1);

@@ -71,6 +71,7 @@ final class ReplicatedJournalTest {
   private final List<RaftMember> members = RaftCluster.members(List.of("a", "b", "c"));
   private FileClockBound bound;
   private QuorumClock clock;
+  private long appendBytes = 1 << 20;
 
   @BeforeEach
   void open() {
@@ -93,7 +94,7 @@ final class ReplicatedJournalTest {
     return JournalConfig.defaults(directory.resolve(name))
         .withSegmentBytes(1 << 16)
         .withDedup(Duration.ofMillis(1), 1 << 20)
-        .withLimits(JournalLimits.REPLICA_DEFAULTS.withAppendBytes(1 << 20));
+        .withLimits(JournalLimits.REPLICA_DEFAULTS.withAppendBytes(appendBytes));
   }
 
   private ReplicaConfig replica(String name) {
@@ -338,14 +339,35 @@ final class ReplicatedJournalTest {
     long closed =
         RaftCluster.again(() -> nodes.get(leader()).getOffset(barrier(s))).getClosedStamp();
     assertThat(closed).isGreaterThanOrEqualTo(s);
-    List<String> names = List.copyOf(nodes.keySet());
-    RaftCluster.each(names, name -> nodes.get(name).close());
-    nodes.clear();
-    names.forEach(this::start);
+    restartAll();
     var now = RaftCluster.again(() -> nodes.get(leader()).getOffset(barrier(0)));
     assertThat(now.getOffset()).isEqualTo(2);
     assertThat(now.getClosedStamp()).isGreaterThanOrEqualTo(closed);
     assertThat(append(Appends.write("next", 1, 0)).getFirst().getStamp()).isGreaterThan(closed);
+  }
+
+  @Test
+  void aLowerLimitOfAppendsOnlyRefusesNewOnes() {
+    appendBytes = 4 << 20;
+    restartAll();
+    append(Appends.open(1, 0));
+    String away = follower();
+    nodes.remove(away).close();
+    Operation large = Appends.upsert(1, 0, "r", 3_000_000);
+    assertThat(append(Appends.of("stored", large)).getFirst().hasFailure()).isFalse();
+    appendBytes = 1 << 20;
+    restartAll();
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> status(nodes.get(away), DATA).getLastOffset() == 2);
+    assertThat(ErrorCode.of(append(Appends.of("new", large)).getFirst().getFailure().getCode()))
+        .isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+  }
+
+  private void restartAll() {
+    RaftCluster.each(List.copyOf(nodes.keySet()), name -> nodes.get(name).close());
+    nodes.clear();
+    members.forEach(member -> start(member.id()));
   }
 
   @Test

@@ -28,7 +28,7 @@ public final class PodCustomization {
   private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
 
   /** Keeps the names of further volumes apart from the operator's. */
-  private static final String FURTHER = "user-";
+  public static final String FURTHER = "user-";
 
   private PodCustomization() {}
 

@@ -125,6 +125,11 @@ public final class Zones {
     }
   }
 
+  /** The zones of nodes, by their names; empty if they share one or cannot be read. */
+  public Map<String, String> ofNodes(KubernetesClient client) {
+    return known(client, false);
+  }
+
   private synchronized Map<String, String> known(KubernetesClient client, boolean fresh) {
     if (fresh || read.isBefore(clock.instant().minus(KEPT))) {
       Map<String, String> all = list(client);

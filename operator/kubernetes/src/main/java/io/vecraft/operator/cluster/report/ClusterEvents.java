@@ -36,7 +36,9 @@ public final class ClusterEvents {
     events.changed(resource, ClusterReport.PAUSED, before, now.conditions());
     events.changed(resource, DatabaseReport.RESTORED, before, now.conditions());
     // These need no Event until they have failed.
-    for (String type : List.of(ClusterReport.DISK_SPACE, ClusterReport.ARCHIVE)) {
+    for (String type :
+        List.of(
+            ClusterReport.DISK_SPACE, ClusterReport.ARCHIVE, ClusterReport.SECRETS, Spread.TYPE)) {
       boolean failed =
           Stream.concat(before.stream(), now.conditions().stream())
               .anyMatch(c -> c.type().equals(type) && c.status() == ConditionStatus.FALSE);

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +47,14 @@ public final class ClusterReport {
   static final String PAUSED = "Paused";
   static final String DISK_SPACE = "DiskSpace";
   public static final String ARCHIVE = "ArchiveReady";
+  public static final String SECRETS = "SecretsReady";
   public static final String VOLUMES = "VolumesReady";
 
   /** Reason while fewer Pods than desired are ready. */
   static final String NOT_READY = "NotReady";
 
   /** Conditions that do not make a cluster unready. */
-  private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE);
+  private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE, SECRETS, Spread.TYPE);
 
   /** Conditions that only describe. */
   private static final Set<String> REMARKS = Set.of(PAUSED, DatabaseReport.RESTORED);
@@ -206,21 +206,28 @@ public final class ClusterReport {
    * The causes that no reason of a condition shows. A missing Secret explains the trouble of Pods.
    */
   private static void stall(Observed observed, Conditions conditions, Clock clock) {
-    Predicate<ConditionState> isOld =
-        c ->
-            !c.holds()
-                && Instant.parse(c.lastTransitionTime()).plus(PATIENCE).isBefore(clock.instant());
     observed
         .trouble()
         .filter(_ -> observed.findings().stream().noneMatch(found -> found.type().equals(ARCHIVE)))
-        .filter(trouble -> !trouble.mayPass() || isOld.test(conditions.list().getFirst()))
+        .filter(trouble -> !trouble.mayPass() || isOverdue(conditions.list().getFirst(), clock))
         .or(() ->
             conditions.list().stream()
-                .filter(c -> c.type().equals(VOLUMES) && isOld.test(c))
+                .filter(c -> c.type().equals(VOLUMES) || isLeaderless(c))
+                .filter(c -> isOverdue(c, clock))
                 .findFirst()
                 .map(c -> new PodTrouble(c.reason(), c.message())))
         .ifPresent(
             trouble -> conditions.add(Verdict.STALLED, true, trouble.reason(), trouble.message()));
+  }
+
+  private static boolean isLeaderless(ConditionState condition) {
+    return condition.type().equals("JournalReady") && condition.reason().equals("NoLeader");
+  }
+
+  /** Whether a condition has failed for longer than it takes a cluster to recover by itself. */
+  public static boolean isOverdue(ConditionState condition, Clock clock) {
+    return !condition.holds()
+        && Instant.parse(condition.lastTransitionTime()).plus(PATIENCE).isBefore(clock.instant());
   }
 
   /** The status while a cluster stops, is stopped, or gets its Pods back. */
@@ -362,7 +369,15 @@ public final class ClusterReport {
           waiting.refused() ? "DrainRefused" : "Emptying",
           waiting.message());
     } else {
-      each(names, observed.storages(), observed).add("StorageReady", areas);
+      Area nodes = each(names, observed.storages(), observed);
+      observed
+          .report()
+          .shards()
+          .problem()
+          .filter(_ -> nodes.ready)
+          .map(problem -> new Area(false, "ShardUnavailable", problem))
+          .orElse(nodes)
+          .add("StorageReady", areas);
     }
     stateless(names.of(Component.QUERY), observed).add("QueryReady", areas);
     stateless(names.of(Component.GATEWAY), observed).add("GatewayReady", areas);

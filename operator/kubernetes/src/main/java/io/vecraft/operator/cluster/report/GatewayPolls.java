@@ -80,7 +80,8 @@ public final class GatewayPolls<T> {
     }
   }
 
-  private synchronized Optional<T> last(String cluster) {
+  /** The last known state of a cluster, without a further call. */
+  public synchronized Optional<T> last(String cluster) {
     return Optional.ofNullable(polls.get(cluster)).flatMap(Poll::last);
   }
 

@@ -1,10 +1,10 @@
 package io.vecraft.operator.cluster.rollout;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.vecraft.operator.apply.AdmittedPods;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * How images work in Pods without data. Pods with data keep their image until a new one works
@@ -118,9 +117,7 @@ public final class ImageTrials {
   }
 
   private static Optional<String> image(StatefulSet set) {
-    return Stream.ofNullable(set.getSpec().getTemplate().getSpec())
-        .flatMap(pod -> pod.getContainers().stream())
-        .findFirst()
-        .map(Container::getImage);
+    return Optional.of(AdmittedPods.image(set.getSpec().getTemplate()))
+        .filter(text -> !text.isEmpty());
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.operator.cluster.rollout;
 
+import com.google.common.base.Suppliers;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,14 +140,14 @@ public final class RollStep {
     return List.copyOf(states);
   }
 
-  /** A gate that the engine closes, asked through the gateways. */
+  /** A gate that the engine closes. It asks the gateways at most once, for all Pods. */
   private final class EngineGate implements RollPlan.Gate {
     private final String name;
-    private final Question question;
+    private final Supplier<Answer> answer;
 
     EngineGate(String name, Question question) {
       this.name = name;
-      this.question = question;
+      answer = Suppliers.memoize(() -> ask(question));
     }
 
     @Override
@@ -154,22 +156,31 @@ public final class RollStep {
     }
 
     @Override
-    public Optional<String> closed() {
-      try {
-        Optional<Gateway> gateway =
-            Gateways.of(client, cluster, "kubernetes/" + names.namespace() + "/" + names.cluster());
-        return gateway.isEmpty()
-            ? Optional.of("the cluster has no gateways yet")
-            : question.ask(gateway.get());
-      } catch (GatewayException e) {
-        return Optional.of("the gateways do not report: " + e.getMessage());
-      }
+    public Optional<String> closed(String pod) {
+      return answer.get().closed(pod);
     }
   }
 
-  /** Returns why a gate is closed. */
+  private Answer ask(Question question) {
+    try {
+      Optional<Gateway> gateway =
+          Gateways.of(client, cluster, "kubernetes/" + names.namespace() + "/" + names.cluster());
+      return gateway.isEmpty()
+          ? _ -> Optional.of("the cluster has no gateways yet")
+          : question.ask(gateway.get());
+    } catch (GatewayException e) {
+      return _ -> Optional.of("the gateways do not report: " + e.getMessage());
+    }
+  }
+
+  /** Reads what a gate depends on. */
   private interface Question {
-    Optional<String> ask(Gateway gateway) throws GatewayException;
+    Answer ask(Gateway gateway) throws GatewayException;
+  }
+
+  /** Returns why a gate is closed for a Pod. */
+  private interface Answer {
+    Optional<String> closed(String pod);
   }
 
   private List<RollPlan.Gate> gates() {
@@ -180,12 +191,18 @@ public final class RollStep {
             set.spec().replicas()));
     int usual = cluster.getSpec().control().shardReplicas();
     return List.of(
-        new EngineGate("every_partition_has_a_leader", g -> CaughtUp.withoutLeader(g.partitions())),
+        new EngineGate(
+            "every_partition_has_a_leader",
+            g -> {
+              var partitions = g.partitions();
+              return _ -> CaughtUp.withoutLeader(partitions);
+            }),
         new EngineGate(
             "storage_has_caught_up",
             g -> {
               var partitions = g.partitions();
-              return CaughtUp.problem(partitions, g.list(), nodes, usual);
+              var collections = g.list();
+              return pod -> CaughtUp.problem(pod, partitions, collections, nodes, usual);
             }));
   }
 }

@@ -14,6 +14,7 @@ import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.pki.Authority;
 import io.vecraft.operator.pki.KeyAndCertificate;
 import io.vecraft.operator.pki.Pem;
+import io.vecraft.operator.pki.PkiException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -121,6 +122,20 @@ public final class ClusterSecrets {
   /** The name of the Secret that has the first key. */
   String bootstrapName() {
     return spec.authentication().secret().orElse(names.bootstrapKey());
+  }
+
+  /**
+   * Refuses a given authority that cannot sign, so that the present certificates stay.
+   *
+   * @throws PkiException with the name of the Secret
+   */
+  void requireUsable(Secret authority) {
+    try {
+      var _ = GivenCertificates.authority(authority, clock.instant());
+    } catch (PkiException e) {
+      throw new PkiException(
+          "Secret %s is unusable: %s".formatted(authorityName(), e.getMessage()), e);
+    }
   }
 
   /** The rotation of the authority. */

@@ -74,6 +74,8 @@ public final class SecretsStep {
     Secret authority = find(name, names.authority(), secrets::newAuthority);
     if (name.equals(names.authority())) {
       authority = withKeyIdentifier(rotated(authority));
+    } else {
+      secrets.requireUsable(authority);
     }
     ClusterSecrets.Trust trust = ClusterSecrets.Trust.of(authority);
     for (ClusterSecrets.Wanted wanted : secrets.certificates()) {

@@ -1,6 +1,7 @@
 package io.vecraft.operator.cluster.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.vecraft.crd.cluster.VecraftCluster;
@@ -79,9 +80,11 @@ final class StorageStep {
    *     nodes
    */
   StoragePlan run(Optional<StatefulSet> set, boolean applied) {
-    int there = set.map(s -> s.getSpec().getReplicas()).orElseGet(this::orphans);
-    Set<String> draining = draining(set);
-    // The size of a grown set is known only from its Pods while its StatefulSet is recreated.
+    var claims = new SetClaims(client, names, part);
+    set.ifPresent(claims::remember);
+    int there = set.map(s -> s.getSpec().getReplicas()).orElseGet(() -> formerSize(claims));
+    Set<String> draining = set.isPresent() ? draining(set) : claims.draining();
+    // A set that is recreated keeps the nodes that it had grown to.
     int nodes = Math.max(wanted, Math.min(there, kept));
     if (StoragePlan.settled(nodes, there, draining, names.of(part))) {
       return StoragePlan.settled(nodes, draining);
@@ -91,6 +94,12 @@ final class StorageStep {
           there, draining, "nodes are drained after their volumes have grown");
     }
     return new StorageOrders(new ThroughGateways(), names.of(part)).give(nodes, there, draining);
+  }
+
+  /** The size of a missing set, according to the Pods and claims that it has left. */
+  private int formerSize(SetClaims claims) {
+    int known = Math.max(orphans(), claims.recordedNodes().orElse(0));
+    return known > 0 ? known : Math.min(claims.allNodes(), kept);
   }
 
   /** Number of Pods of a StatefulSet that was deleted to be recreated. */
@@ -124,9 +133,9 @@ final class StorageStep {
     return set.map(StorageStep::draining).orElse(Set.of());
   }
 
-  /** Nodes of a set that the operator drains. */
-  static Set<String> draining(StatefulSet set) {
-    return Optional.ofNullable(set.getMetadata().getAnnotations())
+  /** Nodes that the operator drains, as a set or one of its claims records them. */
+  static Set<String> draining(HasMetadata object) {
+    return Optional.ofNullable(object.getMetadata().getAnnotations())
         .map(a -> a.get(Labels.LEAVING))
         .filter(text -> !text.isEmpty())
         .<Set<String>>map(text -> new TreeSet<>(Set.of(text.split(","))))

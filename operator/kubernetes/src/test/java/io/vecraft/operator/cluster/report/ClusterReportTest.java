@@ -2,6 +2,7 @@ package io.vecraft.operator.cluster.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -66,6 +67,7 @@ class ClusterReportTest {
   private Optional<String> replaced = Optional.empty();
   private Optional<DiskSpace> disks = Optional.empty();
   private Optional<ArchiveState> archive = Optional.empty();
+  private UnservedShards shards = UnservedShards.NONE;
   private Optional<PodTrouble> trouble = Optional.empty();
 
   ClusterReportTest() {
@@ -140,7 +142,7 @@ class ClusterReportTest {
             storages,
             control,
             replaced,
-            new NodeReport(disks, archive, StorageGrowth.UNKNOWN, Optional.empty()),
+            new NodeReport(disks, archive, StorageGrowth.UNKNOWN, Optional.empty(), shards),
             trouble,
             problems,
             List.of()),
@@ -175,6 +177,32 @@ class ClusterReportTest {
         .isEqualTo("Behind");
     assertThat(ready().holds()).isTrue();
     assertThat(ready().message()).endsWith("but writes are missing");
+  }
+
+  private void poll(String replicas) throws IOException {
+    shards =
+        shards.next(
+            new ObjectMapper()
+                .readTree(
+                    """
+                    [{"name": "docs", "shard_states": [{"shard": 0, "replicas": [{}]},
+                                                       {"shard": 1, "replicas": [%s]}]}]
+                    """
+                        .formatted(replicas)));
+  }
+
+  @Test
+  void aClusterIsNotReadyWhileAShardStaysWithoutAReplica() throws IOException {
+    poll("");
+    assertThat(ready().holds()).as("the collection may be new").isTrue();
+
+    poll("");
+    assertThat(ready().holds()).isFalse();
+    assertThat(ready().reason()).isEqualTo("ShardUnavailable");
+    assertThat(ready().message()).isEqualTo("reads fail: no storage node serves shard 1 of docs");
+
+    poll("{}");
+    assertThat(ready().holds()).isTrue();
   }
 
   private ConditionState diskSpace() {

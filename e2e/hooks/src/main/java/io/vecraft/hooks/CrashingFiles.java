@@ -1,9 +1,11 @@
-package io.vecraft.storage.node;
+package io.vecraft.hooks;
 
+import io.vecraft.hooks.DiskModel.Node;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -31,107 +33,111 @@ import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The real file system, on which every operation that changes something is a step, and all fail
- * from one of them on, as if the process had died there. {@link #losePower} then takes back what
- * was not made durable: content that was not forced, and names that their directory was not synced
- * for.
+ * The real file system below a directory, on which every operation that changes something is a
+ * step. Steps can fail from one of them on, as if the process had died there, and the power can be
+ * cut before any of them. {@link DiskModel} says what is left then. Nothing is really synced.
  */
-final class CrashingFiles extends FileSystemProvider {
+public final class CrashingFiles extends FileSystemProvider {
+  private final Path root;
   private final FileSystem real;
   private final FileSystemProvider provider;
   private final Volume volume = new Volume();
+  private final DiskModel disk;
   private int steps;
   private int failAt = Integer.MAX_VALUE;
+  private Runnable beforeStep = () -> {};
+  private volatile Predicate<Path> unreadable = _ -> false;
 
-  /** Files written since they were last forced. */
-  private final Map<Path, Boolean> unforced = new LinkedHashMap<>();
-
-  /** Changes of names, in their order, that are not durable. */
-  private final List<Change> unsynced = new ArrayList<>();
-
-  /** What a name stood for before; nothing when it was not there. */
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Change(Path name, Optional<byte[]> before) {}
-
-  CrashingFiles(Path somewhere) {
-    this.real = somewhere.getFileSystem();
+  /** For a directory that exists. All that it has now is durable. */
+  public CrashingFiles(Path directory) throws IOException {
+    this.root = directory.toRealPath();
+    this.real = root.getFileSystem();
     this.provider = real.provider();
+    this.disk = new DiskModel(root);
   }
 
-  /** A path of the real file system as one of this. */
-  Path path(Path path) {
-    return wrap(path);
-  }
-
-  /** Steps so far. */
-  synchronized int steps() {
-    return steps;
+  /** The directory as a path of this file system. */
+  public Path root() {
+    return wrap(root);
   }
 
   /** All steps from that one on, counted from now and from 1, fail. */
-  synchronized void failAt(int step) {
+  public synchronized void failAt(int step) {
     failAt = steps + step;
   }
 
   /** Whether a step has failed. */
-  synchronized boolean failed() {
+  public synchronized boolean failed() {
     return steps >= failAt;
   }
 
+  /** Reads of these files fail, as on a bad sector. */
+  public void unreadable(Predicate<Path> files) {
+    unreadable = files;
+  }
+
   private synchronized void step() throws IOException {
+    beforeStep.run();
     if (++steps >= failAt) {
       throw new IOException("the process has died at step " + steps);
     }
   }
 
-  /** Takes back, each by chance, what was not made durable. */
-  synchronized void losePower(Random random) throws IOException {
-    for (Path file : unforced.keySet()) {
-      if (Files.isRegularFile(file)) {
-        byte[] bytes = Files.readAllBytes(file);
-        byte[] kept = Arrays.copyOf(bytes, random.nextInt(bytes.length + 1));
-        if (random.nextBoolean()) {
-          // The length was made durable before the content.
-          kept = Arrays.copyOf(kept, bytes.length);
-        }
-        Files.write(file, kept);
+  /** What a loss of power leaves now if it takes all that is not synced. */
+  public DiskImage synced() {
+    return disk.image(_ -> 0);
+  }
+
+  /** What a loss of power leaves now, by chance. */
+  public DiskImage image(Random random) {
+    return disk.image(random::nextInt);
+  }
+
+  /**
+   * Runs work, and returns what a loss of power leaves before each of its steps and after the last.
+   *
+   * @param chances images by chance at each step, in addition to that of {@link #synced}
+   */
+  public List<DiskImage> imagesDuring(Random random, int chances, Runnable work) {
+    Set<DiskImage> images = new LinkedHashSet<>();
+    Runnable cut =
+        () -> {
+          images.add(synced());
+          for (int i = 0; i < chances; i++) {
+            images.add(image(random));
+          }
+        };
+    synchronized (this) {
+      beforeStep = cut;
+    }
+    work.run();
+    synchronized (this) {
+      beforeStep = () -> {};
+      cut.run();
+      return List.copyOf(images);
+    }
+  }
+
+  /** Replaces the content of the directory by an {@link #image}. This object has no further use. */
+  public void losePower(Random random) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path path : all.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
       }
     }
-    for (Change change : unsynced.reversed()) {
-      if (random.nextBoolean()) {
-        if (change.before.isPresent()) {
-          Files.write(change.name, change.before.get());
-        } else {
-          Files.deleteIfExists(change.name);
-        }
-      }
-    }
-  }
-
-  private synchronized void changing(Path name) throws IOException {
-    unsynced.add(
-        new Change(
-            name,
-            Files.isRegularFile(name) ? Optional.of(Files.readAllBytes(name)) : Optional.empty()));
-  }
-
-  private synchronized void wrote(Path file) {
-    unforced.put(file, true);
-  }
-
-  private synchronized void forced(Path file) {
-    unforced.remove(file);
-    unsynced.removeIf(change -> file.equals(change.name.getParent()));
+    image(random).writeTo(root);
   }
 
   private Path wrap(Path path) {
@@ -159,7 +165,7 @@ final class CrashingFiles extends FileSystemProvider {
             });
   }
 
-  private Object onPath(Path path, java.lang.reflect.Method method, Object[] arguments)
+  private @Nullable Object onPath(Path path, Method method, Object @Nullable [] arguments)
       throws Throwable {
     Object[] unwrapped = arguments == null ? new Object[0] : arguments.clone();
     for (int i = 0; i < unwrapped.length; i++) {
@@ -186,15 +192,22 @@ final class CrashingFiles extends FileSystemProvider {
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
     Path file = real(path);
-    boolean writes =
-        options.contains(StandardOpenOption.CREATE)
-            || options.contains(StandardOpenOption.TRUNCATE_EXISTING);
-    if (writes) {
+    boolean creates =
+        (options.contains(StandardOpenOption.CREATE)
+                || options.contains(StandardOpenOption.CREATE_NEW))
+            && !Files.exists(file);
+    boolean truncates = options.contains(StandardOpenOption.TRUNCATE_EXISTING);
+    if (creates || truncates) {
       step();
-      changing(file);
-      wrote(file);
     }
-    return new Channel(file, provider.newFileChannel(file, options, attributes));
+    FileChannel channel = provider.newFileChannel(file, options, attributes);
+    Node node = creates ? disk.create(file, false) : disk.node(file);
+    if (truncates) {
+      disk.truncate(node, 0);
+    }
+    boolean syncs =
+        options.contains(StandardOpenOption.SYNC) || options.contains(StandardOpenOption.DSYNC);
+    return new Channel(file, node, channel, syncs);
   }
 
   @Override
@@ -236,34 +249,36 @@ final class CrashingFiles extends FileSystemProvider {
   public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
     step();
     provider.createDirectory(real(directory), attributes);
+    disk.create(real(directory), true);
+  }
+
+  @Override
+  public void createLink(Path link, Path existing) throws IOException {
+    step();
+    provider.createLink(real(link), real(existing));
+    disk.link(real(link), real(existing));
   }
 
   @Override
   public void delete(Path path) throws IOException {
     step();
-    changing(real(path));
     provider.delete(real(path));
+    disk.delete(real(path));
   }
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
     step();
-    changing(real(target));
-    wrote(real(target));
     provider.copy(real(source), real(target), options);
+    byte[] content = Files.readAllBytes(real(target));
+    disk.write(disk.create(real(target), false), ByteBuffer.wrap(content), 0);
   }
 
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
     step();
-    changing(real(source));
-    changing(real(target));
     provider.move(real(source), real(target), options);
-    synchronized (this) {
-      if (unforced.remove(real(source)) != null) {
-        unforced.put(real(target), true);
-      }
-    }
+    disk.move(real(source), real(target));
   }
 
   @Override
@@ -397,70 +412,84 @@ final class CrashingFiles extends FileSystemProvider {
   /** A channel whose writes and forces are steps. */
   private final class Channel extends FileChannel {
     private final Path file;
+    private final Node node;
     private final FileChannel channel;
+    private final boolean syncsWrites;
 
-    Channel(Path file, FileChannel channel) {
+    Channel(Path file, Node node, FileChannel channel, boolean syncsWrites) {
       this.file = file;
+      this.node = node;
       this.channel = channel;
+      this.syncsWrites = syncsWrites;
     }
 
     @Override
     public int write(ByteBuffer source) throws IOException {
       step();
-      wrote(file);
-      return channel.write(source);
-    }
-
-    @Override
-    public long write(ByteBuffer[] sources, int offset, int length) throws IOException {
-      step();
-      wrote(file);
-      return channel.write(sources, offset, length);
+      ByteBuffer bytes = source.slice();
+      int count = channel.write(source);
+      return wrote(bytes.limit(count), channel.position() - count);
     }
 
     @Override
     public int write(ByteBuffer source, long position) throws IOException {
       step();
-      wrote(file);
-      return channel.write(source, position);
+      ByteBuffer bytes = source.slice();
+      return wrote(bytes.limit(channel.write(source, position)), position);
+    }
+
+    @Override
+    public long write(ByteBuffer[] sources, int offset, int length) {
+      throw new UnsupportedOperationException();
+    }
+
+    private int wrote(ByteBuffer bytes, long position) throws IOException {
+      disk.write(node, bytes, position);
+      if (syncsWrites) {
+        force(false);
+      }
+      return bytes.limit();
     }
 
     @Override
     public FileChannel truncate(long size) throws IOException {
       step();
-      wrote(file);
       channel.truncate(size);
+      disk.truncate(node, size);
       return this;
     }
 
     @Override
     public void force(boolean metadata) throws IOException {
       step();
-      channel.force(metadata);
-      forced(file);
+      disk.sync(node);
     }
 
     @Override
-    public long transferFrom(ReadableByteChannel source, long position, long count)
-        throws IOException {
-      step();
-      wrote(file);
-      return channel.transferFrom(source, position, count);
+    public long transferFrom(ReadableByteChannel source, long position, long count) {
+      throw new UnsupportedOperationException();
+    }
+
+    private FileChannel readable() throws IOException {
+      if (unreadable.test(file)) {
+        throw new IOException("Input/output error");
+      }
+      return channel;
     }
 
     @Override
     public int read(ByteBuffer target) throws IOException {
-      return channel.read(target);
+      return readable().read(target);
     }
 
     @Override
     public long read(ByteBuffer[] targets, int offset, int length) throws IOException {
-      return channel.read(targets, offset, length);
+      return readable().read(targets, offset, length);
     }
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-      return channel.read(target, position);
+      return readable().read(target, position);
     }
 
     @Override

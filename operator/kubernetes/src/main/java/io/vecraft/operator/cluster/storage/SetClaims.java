@@ -1,0 +1,111 @@
+package io.vecraft.operator.cluster.storage;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.vecraft.operator.apply.Labels;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.pods.PodParts;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The claims of a StatefulSet, which may outlive it. They record its size and its drained nodes,
+ * because the claims of removed nodes remain too, so that their number says nothing.
+ */
+final class SetClaims {
+  private static final String NODES = "vecraft.io/nodes";
+  private static final String PREFIX = PodParts.DATA_VOLUME + "-";
+
+  private final KubernetesClient client;
+  private final String set;
+  private final List<PersistentVolumeClaim> claims;
+
+  /** Reads those that have a volume and are not being deleted. */
+  SetClaims(KubernetesClient client, ClusterNames names, PodGroup part) {
+    this.client = client;
+    set = names.of(part);
+    claims =
+        client
+            .persistentVolumeClaims()
+            .inNamespace(names.namespace())
+            .withLabels(names.selector(part))
+            .list()
+            .getItems()
+            .stream()
+            .filter(claim -> nodesUpTo(claim) > 0 && !claim.isMarkedForDeletion())
+            .filter(
+                claim -> claim.getStatus() != null && "Bound".equals(claim.getStatus().getPhase()))
+            .toList();
+  }
+
+  private int nodesUpTo(PersistentVolumeClaim claim) {
+    return StoragePlan.there(List.of(claim.getMetadata().getName()), PREFIX + set);
+  }
+
+  /** The size that the set last had; empty for claims of an earlier release. */
+  OptionalInt recordedNodes() {
+    return claims.stream()
+        .map(claim -> annotation(claim, NODES))
+        .filter(text -> text.matches("[0-9]{1,3}"))
+        .mapToInt(Integer::parseInt)
+        .max();
+  }
+
+  /** The size at which the set would mount every claim. */
+  int allNodes() {
+    return claims.stream().mapToInt(this::nodesUpTo).max().orElse(0);
+  }
+
+  /** The nodes that the operator had drained. */
+  Set<String> draining() {
+    return claims.stream()
+        .flatMap(claim -> StorageStep.draining(claim).stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** Records the present state of the set in the claims that do not have it yet. */
+  void remember(StatefulSet present) {
+    String nodes = present.getSpec().getReplicas().toString();
+    String leaving = annotation(present, Labels.LEAVING);
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    patch
+        .withObject("/metadata/annotations")
+        .put(NODES, nodes)
+        .put(Labels.LEAVING, leaving.isEmpty() ? null : leaving);
+    for (PersistentVolumeClaim claim : claims) {
+      if (!annotation(claim, NODES).equals(nodes)
+          || !annotation(claim, Labels.LEAVING).equals(leaving)) {
+        patch(claim, patch);
+      }
+    }
+  }
+
+  private void patch(PersistentVolumeClaim claim, ObjectNode patch) {
+    try {
+      client.resource(claim).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+    } catch (KubernetesClientException e) {
+      // Kubernetes deletes the claims of a dedicated set as it shrinks.
+      if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+        throw e;
+      }
+    }
+  }
+
+  private static String annotation(HasMetadata object, String key) {
+    return Optional.ofNullable(object.getMetadata().getAnnotations())
+        .map(all -> all.get(key))
+        .orElse("");
+  }
+}
