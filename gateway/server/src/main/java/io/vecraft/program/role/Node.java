@@ -153,18 +153,17 @@ final class Node implements AutoCloseable {
    * @return takes the registration back earlier, when closed; idempotent
    */
   AutoCloseable register(HostAndPort address, NodeRegistration.Builder more) {
+    NodeRegistration fixed =
+        more.setRole(role)
+            .setName(settings.name())
+            .setAddress(address.toString())
+            .setVersion(Release.VERSION)
+            .setFeatureLevel(FeatureLevels.SUPPORTED)
+            .setStartedMs(startedMillis)
+            .build();
     return add(
         registry.register(
-            more.setRole(role)
-                .setName(settings.name())
-                .setAddress(address.toString())
-                .setZone(settings.zone())
-                .setVersion(Release.VERSION)
-                .setFeatureLevel(FeatureLevels.SUPPORTED)
-                .setStartedMs(startedMillis)
-                .build(),
-            LEASE,
-            time));
+            () -> fixed.toBuilder().setZone(settings.zone().get()).build(), LEASE, time));
   }
 
   /** The cluster's record; waits until a journal node has made it. */

@@ -8,6 +8,7 @@ import io.vecraft.program.assembly.MovedClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
  * @param listen where its internal services listen; port 0 picks a free one
  * @param advertised where the others find it, where that is not {@code listen}
  * @param ops where health and metrics are served over HTTP; port 0 picks a free one
- * @param zone what fails together: replicas are spread over zones; may be empty
+ * @param zone what fails together: replicas are spread over zones; may be empty, and may change
  * @param etcd the metadata store
  * @param tls certificates of the internal services; required unless they listen on loopback
  * @param plaintext whether plain connections are taken from other machines all the same
@@ -32,7 +33,7 @@ public record NodeSettings(
     HostAndPort listen,
     Optional<HostAndPort> advertised,
     Optional<HostAndPort> ops,
-    String zone,
+    Supplier<String> zone,
     EtcdSettings etcd,
     Optional<InternalTls.Files> tls,
     boolean plaintext,

@@ -73,7 +73,7 @@ final class JournalNodes implements AutoCloseable {
             address(name),
             Optional.empty(),
             Optional.empty(),
-            "",
+            () -> "",
             EtcdSettings.plain(List.of(URI.create("http://unused.invalid")), "/"),
             Optional.empty(),
             false,

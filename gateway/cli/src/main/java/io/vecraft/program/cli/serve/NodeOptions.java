@@ -1,7 +1,5 @@
 package io.vecraft.program.cli.serve;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.vecraft.common.Deadline;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalTls;
 import io.vecraft.common.tls.IdentityFiles;
@@ -16,11 +14,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** The options of every process of a cluster. */
 final class NodeOptions {
+  private static final Duration ZONE_WAIT = Duration.ofSeconds(30);
+
   @Option(
       names = "--name",
       required = true,
@@ -59,7 +59,8 @@ final class NodeOptions {
   @Option(
       names = "--zone-file",
       paramLabel = "FILE",
-      description = "File with the zone. If it stays empty for 30 seconds, --zone holds.")
+      description =
+          "File with the zone. If it stays empty for 30 seconds, --zone holds until it is filled.")
   Optional<Path> zoneFile = Optional.empty();
 
   @Option(
@@ -173,7 +174,7 @@ final class NodeOptions {
           HostAndPort.of(listen),
           advertise.map(HostAndPort::of),
           ops.map(HostAndPort::of),
-          zoneFile.flatMap(NodeOptions::awaitZone).orElse(zone),
+          zone(),
           etcdSettings(),
           internalTls(),
           plaintext,
@@ -228,20 +229,7 @@ final class NodeOptions {
     }
   }
 
-  /** On Kubernetes the operator fills the file once the Pod has a node. */
-  private static Optional<String> awaitZone(Path file) {
-    try {
-      for (Deadline end = Deadline.afterMillis(30_000); !end.passed(); ) {
-        String text = Files.readString(file).strip();
-        if (!text.isEmpty()) {
-          return Optional.of(text);
-        }
-        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
-      }
-    } catch (IOException e) {
-      throw new UsageException("--zone-file cannot be read: " + e);
-    }
-    LoggerFactory.getLogger(NodeOptions.class).warn("{} is empty, so --zone holds", file);
-    return Optional.empty();
+  private Supplier<String> zone() {
+    return zoneFile.isPresent() ? ZoneFile.await(zoneFile.get(), zone, ZONE_WAIT) : () -> zone;
   }
 }

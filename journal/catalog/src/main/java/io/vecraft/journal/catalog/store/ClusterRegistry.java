@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -147,11 +148,14 @@ public final class ClusterRegistry {
   /**
    * Registers a process until the registration is closed.
    *
+   * @param node is asked again from time to time; its role and name must stay the same
    * @param timeToLive how long it stands after the process has died
    * @param time the process's machine clock, which is a part of the registration
    */
-  public NodeLease register(NodeRegistration node, Duration timeToLive, MachineTime time) {
-    return NodeLease.start(store, key(node.getRole(), node.getName()), node, timeToLive, time);
+  public NodeLease register(
+      Supplier<NodeRegistration> node, Duration timeToLive, MachineTime time) {
+    NodeRegistration first = node.get();
+    return NodeLease.start(store, key(first.getRole(), first.getName()), node, timeToLive, time);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +21,7 @@ public final class NodeLease implements AutoCloseable {
 
   private final MetaStore store;
   private final String key;
-  private final NodeRegistration node;
+  private final Supplier<NodeRegistration> node;
   private final Duration timeToLive;
   private final MachineTime time;
   private final BackgroundLoop loop;
@@ -28,7 +29,11 @@ public final class NodeLease implements AutoCloseable {
   private int beats; // of the loop
 
   private NodeLease(
-      MetaStore store, String key, NodeRegistration node, Duration timeToLive, MachineTime time) {
+      MetaStore store,
+      String key,
+      Supplier<NodeRegistration> node,
+      Duration timeToLive,
+      MachineTime time) {
     this.store = store;
     this.key = key;
     this.node = node;
@@ -40,7 +45,11 @@ public final class NodeLease implements AutoCloseable {
 
   /** Registers on the caller's thread if the store answers, then keeps the registration alive. */
   static NodeLease start(
-      MetaStore store, String key, NodeRegistration node, Duration timeToLive, MachineTime time) {
+      MetaStore store,
+      String key,
+      Supplier<NodeRegistration> node,
+      Duration timeToLive,
+      MachineTime time) {
     var registration = new NodeLease(store, key, node, timeToLive, time);
     try {
       registration.beat();
@@ -57,7 +66,7 @@ public final class NodeLease implements AutoCloseable {
       return;
     }
     Lease fresh = kept ? lease.get() : store.grant(timeToLive);
-    NodeRegistration now = node.toBuilder().setMachineMs(time.millis()).build();
+    NodeRegistration now = node.get().toBuilder().setMachineMs(time.millis()).build();
     store.transact(Transaction.builder().put(key, now.toByteArray(), fresh).build());
     lease = Optional.of(fresh);
   }

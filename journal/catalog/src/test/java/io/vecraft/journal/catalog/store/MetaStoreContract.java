@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -72,11 +73,12 @@ abstract class MetaStoreContract {
   void aRegistrationStandsAsLongAsItsProcess() {
     NodeRegistration node =
         NodeRegistration.newBuilder().setRole("storage").setName("s1").setAddress("h:1").build();
+    var current = new AtomicReference<>(node);
     var seen = new CopyOnWriteArrayList<List<NodeRegistration>>();
     try (var store = open();
         var mirror = new ClusterRegistry(store).follow("storage", seen::add)) {
       var registry = new ClusterRegistry(store);
-      try (var registration = registry.register(node, Duration.ofSeconds(2), () -> 77)) {
+      try (var registration = registry.register(current::get, Duration.ofSeconds(2), () -> 77)) {
         // A process that was paused for longer than its lease registers again.
         await()
             .atMost(Duration.ofMinutes(2))
@@ -89,11 +91,16 @@ abstract class MetaStoreContract {
         await()
             .atMost(Duration.ofMinutes(2))
             .until(() -> !seen.isEmpty() && seen.getLast().size() == 1);
+        current.set(node.toBuilder().setZone("late").build());
         // Longer than the lease lasts by itself.
         await()
             .during(Duration.ofSeconds(3))
             .atMost(Duration.ofMinutes(2))
             .until(() -> registry.nodes("storage").size() == 1);
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .until(
+                () -> registry.nodes("storage").stream().anyMatch(n -> n.getZone().equals("late")));
         assertThat(registration).isNotNull();
       }
       assertThat(registry.nodes("storage")).isEmpty();

@@ -58,7 +58,12 @@ class RegisteredLevelsTest {
 
   private NodeLease register(String role, String name, int level) {
     return registry.register(
-        NodeRegistration.newBuilder().setRole(role).setName(name).setFeatureLevel(level).build(),
+        () ->
+            NodeRegistration.newBuilder()
+                .setRole(role)
+                .setName(name)
+                .setFeatureLevel(level)
+                .build(),
         LEASE,
         MachineTime.SYSTEM);
   }
