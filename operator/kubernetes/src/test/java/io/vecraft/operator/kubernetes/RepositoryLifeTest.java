@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.snapshot.VecraftSnapshot;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -27,11 +31,30 @@ class RepositoryLifeTest {
   private Delivery delivery;
 
   @Test
-  void appliedDirectly(OneNode node) throws Throwable {
+  void appliedDirectlyWhileAdmissionRewritesImages(OneNode node) throws Throwable {
     node.installOperator();
     database = new DeclaredDatabase(node, NAMESPACE);
     delivery = new DirectDelivery(node, NAMESPACE);
-    database.explaining(() -> live(1));
+    Path policies = Path.of("src/test/resources/rewritten-images.yaml");
+    var admission = node.client().resourceList(Files.readString(policies));
+    admission.serverSideApply();
+    try {
+      database.explaining(() -> live(1));
+      assertThat(
+              database
+                  .get(StatefulSet.class, "main-storage")
+                  .getSpec()
+                  .getTemplate()
+                  .getSpec()
+                  .getContainers())
+          .extracting(Container::getImage)
+          .containsExactly("library/vecraft:dev");
+      assertThat(database.get(Pod.class, "main-storage-0").getSpec().getContainers())
+          .extracting(Container::getImage)
+          .containsExactly("docker.io/library/vecraft:dev");
+    } finally {
+      admission.delete();
+    }
     node.client().namespaces().withName(NAMESPACE).delete();
   }
 
