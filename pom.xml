@@ -198,7 +198,7 @@
       </exclusions></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId><version>0.16.0</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_hotspot</artifactId><version>0.16.0</version></dependency>
-      <!-- The client's default transport brings a second Vert.x and Netty: the JDK's is enough. -->
+      <!-- The client's default transport brings a second Vert.x and Netty. -->
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version><exclusions>
         <exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion>
       </exclusions></dependency>

@@ -1,10 +1,9 @@
 package io.vecraft.operator;
 
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.vecraft.common.Threads;
 import io.vecraft.operator.cluster.layout.OperatorPods;
-import io.vecraft.operator.status.Unreadable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -116,10 +115,7 @@ public final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     var end = new CountDownLatch(1);
-    try (KubernetesClient client =
-            new KubernetesClientBuilder()
-                .withKubernetesSerialization(Unreadable.tolerating())
-                .build();
+    try (KubernetesClient client = ApiServer.connect(Config.autoConfigure(null));
         VecraftOperator operator = VecraftOperator.start(client, settings())) {
       Threads.atExit(operator::close);
       end.await();

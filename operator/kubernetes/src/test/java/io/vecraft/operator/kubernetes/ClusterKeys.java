@@ -33,7 +33,7 @@ record ClusterKeys(KubernetesClient client, LiveCluster cluster) {
   }
 
   private LocalPortForward forward(String gateway) throws IOException {
-    return LosslessForward.toPod(client, cluster.namespace(), gateway, 8750);
+    return ForwardedPorts.toPod(client, cluster.namespace(), gateway, 8750);
   }
 
   private static URI endpoint(LocalPortForward forward) {

@@ -85,7 +85,7 @@ record DeclaredDatabase(OneNode node, String namespace) {
             .filter(Readiness::isPodReady)
             .findFirst()
             .orElseThrow();
-    try (var gateway = GatewayClient.http(LosslessForward.toPod(node.client(), ready, 8750), key)) {
+    try (var gateway = GatewayClient.http(ForwardedPorts.toPod(node.client(), ready, 8750), key)) {
       return gateway.send(method, path, body);
     }
   }

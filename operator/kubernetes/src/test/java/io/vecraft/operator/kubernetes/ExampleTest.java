@@ -203,7 +203,7 @@ class ExampleTest {
 
   private GatewayClient gateway() throws GeneralSecurityException, IOException {
     Secret key = secret("small-bootstrap-key");
-    LocalPortForward forward = LosslessForward.toService(client, NAMESPACE, "small-gateway", 8750);
+    LocalPortForward forward = ForwardedPorts.toService(client, NAMESPACE, "small-gateway", 8750);
     return cluster().getSpec().gateway().https().isPresent()
         ? GatewayClient.https(forward, key, secret("small-gateway-public"))
         : GatewayClient.http(forward, key);
@@ -624,7 +624,7 @@ class ExampleTest {
     await("no gateway that speaks HTTP is left", () -> ending("gateway").isEmpty());
     assertThat(cluster().getStatus().endpoint()).startsWith("https://small-gateway.");
     Secret shown = secret("small-gateway-public");
-    try (var forward = LosslessForward.toService(client, NAMESPACE, "small-gateway", 8750)) {
+    try (var forward = ForwardedPorts.toService(client, NAMESPACE, "small-gateway", 8750)) {
       assertThat(ShownCertificate.isTrusted("localhost", forward.getLocalPort(), shown)).isTrue();
     }
     // A change that only the gateways can make, which the operator calls over HTTPS now.

@@ -59,7 +59,7 @@ class KeysAndTokensTest implements TellWhy.Teller {
     LiveCluster.apply(client, NAMESPACE, "faults/access.yaml");
     cluster.awaitSettled("the cluster");
     for (String pod : cluster.pods("gateway")) {
-      var forward = LosslessForward.toPod(client, NAMESPACE, pod, 8750);
+      var forward = ForwardedPorts.toPod(client, NAMESPACE, pod, 8750);
       forwards.add(forward);
       gateways.add(URI.create("http://localhost:" + forward.getLocalPort()));
     }

@@ -79,7 +79,7 @@ class PlatformUserTest {
       // The image has no program that could print its first key.
       String volumes = "/var/lib/kubelet/pods/" + pod.get().getMetadata().getUid() + "/volumes";
       String key = node.exec("cat", volumes + "/kubernetes.io~empty-dir/data/admin.key").strip();
-      try (LocalPortForward forward = LosslessForward.toPod(node.client(), pod.get(), 8750)) {
+      try (LocalPortForward forward = ForwardedPorts.toPod(node.client(), pod.get(), 8750)) {
         String visit =
             "\"$(../../e2e/python-environment)/python\" ../../e2e/console/visit.py \"$@\"";
         Process browser =
@@ -112,7 +112,7 @@ class PlatformUserTest {
 
   /** Asks as a browser does behind {@code kubectl port-forward}. */
   private String get(PodResource pod, int port, String path) throws Exception {
-    try (LocalPortForward forward = LosslessForward.toPod(node.client(), pod.get(), port);
+    try (LocalPortForward forward = ForwardedPorts.toPod(node.client(), pod.get(), port);
         HttpClient http = HttpClient.newHttpClient()) {
       var request =
           HttpRequest.newBuilder(URI.create("http://localhost:" + forward.getLocalPort() + path))

@@ -264,7 +264,7 @@ class RestoredClusterTest {
   private GatewayClient gateway() throws IOException {
     Secret key = client.secrets().inNamespace(NAMESPACE).withName("small-bootstrap-key").get();
     return GatewayClient.http(
-        LosslessForward.toService(client, NAMESPACE, "small-gateway", 8750), key);
+        ForwardedPorts.toService(client, NAMESPACE, "small-gateway", 8750), key);
   }
 
   private int claims() {

@@ -61,7 +61,7 @@ final class ServedMetrics {
 
   private static String text(KubernetesClient client, Pod pod, int port)
       throws IOException, InterruptedException {
-    try (LocalPortForward forward = LosslessForward.toPod(client, pod, port);
+    try (LocalPortForward forward = ForwardedPorts.toPod(client, pod, port);
         HttpClient http = HttpClient.newHttpClient()) {
       URI metrics = URI.create("http://127.0.0.1:" + forward.getLocalPort() + "/metrics");
       return http.send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofString()).body();

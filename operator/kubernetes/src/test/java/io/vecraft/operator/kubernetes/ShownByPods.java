@@ -45,7 +45,7 @@ final class ShownByPods {
                 Base64.getDecoder().decode(secret.getData().get("tls.crt")),
                 StandardCharsets.US_ASCII));
     String pod = cluster + "-" + component + "-" + number;
-    try (LocalPortForward forward = LosslessForward.toPod(client, namespace, pod, INTERNAL)) {
+    try (LocalPortForward forward = ForwardedPorts.toPod(client, namespace, pod, INTERNAL)) {
       return wanted.equals(shown(forward.getLocalPort()));
     }
   }
