@@ -1,13 +1,10 @@
 package io.vecraft.e2e.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -63,10 +60,11 @@ final class NamedMachines implements AutoCloseable {
    */
   void vanish(String name) throws IOException {
     LocalProcess process = cluster.process(name);
-    String network = ip("netns", "identify", Long.toString(process.pid()));
-    ip("-n", network, "addr", "flush", "dev", "eth0");
+    String network = SystemCommand.run("ip", "netns", "identify", process.pid());
+    SystemCommand.run("ip", "-n", network, "addr", "flush", "dev", "eth0");
     cluster.signal(name, LocalCluster.Signal.KILL);
-    ip("-n", network, "addr", "add", newAddress(process) + "/24", "dev", "eth0");
+    SystemCommand.run(
+        "ip", "-n", network, "addr", "add", newAddress(process) + "/24", "dev", "eth0");
   }
 
   /** Starts the process that has vanished last, at its new address. */
@@ -100,15 +98,6 @@ final class NamedMachines implements AutoCloseable {
     processes.forEach(p -> lines.add(p.host() + " " + p.name()));
     Files.move(
         Files.write(directory.resolve("hosts.new"), lines), hosts, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private static String ip(String... arguments) throws IOException {
-    var command = new ArrayList<>(List.of("ip"));
-    command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.onExit().join().exitValue()).as("%s: %s", command, output).isZero();
-    return output.strip();
   }
 
   @Override

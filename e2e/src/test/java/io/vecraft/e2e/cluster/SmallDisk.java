@@ -5,16 +5,12 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** A small file system in memory for one directory, which can be filled. Needs root. */
 final class SmallDisk {
-  private static final long COMMAND_SECONDS = 30;
   private static final String FILLER = "filler";
 
   private final Path directory;
@@ -26,7 +22,8 @@ final class SmallDisk {
   /** Makes one at an empty directory. */
   static SmallDisk mount(Path directory, int mebibytes) throws IOException {
     Files.createDirectories(directory);
-    command("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "vecraft", directory);
+    SystemCommand.run(
+        "mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "vecraft", directory);
     return new SmallDisk(directory);
   }
 
@@ -66,21 +63,6 @@ final class SmallDisk {
 
   /** Removes it with everything in it. */
   void unmount() throws IOException {
-    command("umount", "-l", directory);
-  }
-
-  private static void command(Object... words) throws IOException {
-    List<String> command = List.of(words).stream().map(Object::toString).toList();
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    try {
-      if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException(String.join(" ", command) + ": " + told.strip());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
+    SystemCommand.run("umount", "-l", directory);
   }
 }
