@@ -18,8 +18,8 @@ COMPILING_MAX = 0.1
 WARM_UP_MAX = 600
 
 
-def vecraft(*arguments: str) -> str:
-    done = subprocess.run([LAUNCHER, *arguments], check=True, capture_output=True, text=True)
+def vecraft(*arguments: str, launcher: str | pathlib.Path = LAUNCHER) -> str:
+    done = subprocess.run([launcher, *arguments], check=True, capture_output=True, text=True)
     return done.stdout
 
 
@@ -44,19 +44,26 @@ def server(
 
 
 @contextlib.contextmanager
-def cluster(*flags: str) -> Iterator[tuple[list[str], pathlib.Path]]:
+def cluster(
+    *flags: str, launcher: str | pathlib.Path = LAUNCHER
+) -> Iterator[tuple[list[str], pathlib.Path]]:
     """Yields the endpoints and the directory of a new cluster."""
     with tempfile.TemporaryDirectory() as work:
         directory = pathlib.Path(work, "cluster")
+        place = f"--directory={directory}"
         try:
-            up = vecraft("cluster", "up", f"--directory={directory}", "--port=0", *flags)
+            up = vecraft("cluster", "up", place, "--port=0", *flags, launcher=launcher)
             yield up.split("ready at ")[1].splitlines()[0].split(), directory
         finally:
-            vecraft("cluster", "down", f"--directory={directory}")
+            vecraft("cluster", "down", place, launcher=launcher)
 
 
 def processes(directory: pathlib.Path) -> Any:
     return json.loads((directory / "cluster.json").read_text())["processes"]
+
+
+def process(directory: pathlib.Path, name: str) -> Any:
+    return next(p for p in processes(directory) if p["name"] == name)
 
 
 def seconds(stat: pathlib.Path) -> float:

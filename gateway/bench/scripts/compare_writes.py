@@ -1,0 +1,100 @@
+#!/usr/bin/env python3
+"""Compares the processor time and the syncs of a lone write with those of another build.
+
+It measures a single server, and a cluster with three journal nodes. Both builds run at once and
+take turns. The syncs are counted in a further turn, with strace. Prints JSON.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import itertools
+import random
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import reporting
+import running
+from rest import Client
+
+DIMENSION = 384
+RECORDS = 200
+PATH = "/v1/collections/docs"
+CLUSTER = ("--storage=2", "--query=1", "--gateways=1")
+
+
+@dataclass
+class Database:
+    pids: list[int]
+    client: Client
+
+    def write(self, count: int) -> None:
+        """Replaces the same few records, so that little of the time goes to the index."""
+        values = random.Random(1)
+        for number in itertools.islice(itertools.cycle(range(RECORDS)), count):
+            vector = [round(values.gauss(0, 1), 4) for _ in range(DIMENSION)]
+            body = {"vectors": [{"id": str(number), "vector": vector}]}
+            self.client.text("POST", f"{PATH}/vectors", body)
+
+    def cpu_seconds(self) -> float:
+        return float(running.cpu_seconds(self.pids) - running.compiler_seconds(self.pids))
+
+    def cpu_ms(self, writes: int) -> float:
+        before = self.cpu_seconds()
+        self.write(writes)
+        return 1e3 * (self.cpu_seconds() - before) / writes
+
+    def syncs(self, writes: int) -> float:
+        command = ["strace", "-fq", "-e", "fsync,fdatasync,msync", "-e", "status=successful"]
+        command += [f"--attach={pid}" for pid in self.pids]
+        with tempfile.TemporaryFile("w+") as calls, subprocess.Popen(command, stderr=calls) as trace:
+            # strace needs a moment to attach to all threads.
+            time.sleep(2)
+            self.write(writes)
+            trace.terminate()
+            trace.wait()
+            calls.seek(0)
+            return sum("sync(" in call for call in calls) / writes
+
+
+@contextlib.contextmanager
+def single(launcher: str) -> Iterator[Database]:
+    with (
+        tempfile.TemporaryDirectory() as data,
+        running.server(data, launcher=launcher) as (endpoint, pid),
+    ):
+        yield Database([pid], Client(endpoint))
+
+
+@contextlib.contextmanager
+def cluster(launcher: str) -> Iterator[Database]:
+    with running.cluster(*CLUSTER, launcher=launcher) as (endpoints, directory):
+        yield Database([p["pid"] for p in running.processes(directory)], Client(endpoints[0]))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("launcher", help="of the other build")
+    parser.add_argument("--turns", type=int, default=9, help="as many precede them as a warm-up")
+    parser.add_argument("--writes", type=int, default=400, help="in a turn")
+    options = parser.parse_args()
+    reporting.begin(vars(options))
+    for started in single, cluster:
+        with started(str(running.LAUNCHER)) as this, started(options.launcher) as other:
+            both = (this, other)
+            for database in both:
+                database.client.call("PUT", PATH, {"dimension": DIMENSION})
+            turns = [[d.cpu_ms(options.writes) for d in both] for _ in range(2 * options.turns)]
+            syncs = [[database.syncs(options.writes) for database in both]]
+        name = started.__name__
+        reporting.add("writes", reporting.compared(f"{name} cpu ms", turns[options.turns :]))
+        reporting.add("writes", reporting.compared(f"{name} syncs", syncs))
+    reporting.finish()
+
+
+if __name__ == "__main__":
+    main()
