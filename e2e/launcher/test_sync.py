@@ -28,6 +28,7 @@ from test_mcp import call
 
 #: The mock service fails while this is among its texts.
 OUTAGE = "outage"
+WRONG_KEY = "wrong key"
 PYTHON = {"VECRAFT_PYTHON": sys.executable}
 FILLER = "".join(f"The committee met on day {n} and took no decision.\n\n" for n in range(60))
 
@@ -148,8 +149,8 @@ def service() -> Iterator[tuple[str, list[str]]]:
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             texts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["input"]
-            if OUTAGE in embedded:
-                self.send_error(503)
+            if OUTAGE in embedded or WRONG_KEY in embedded:
+                self.send_error(503 if OUTAGE in embedded else 401)
                 return
             embedded.extend(texts)
             vectors = ([b - 127.5 for b in zlib.crc32(t.encode()).to_bytes(4)] for t in texts)
@@ -207,6 +208,8 @@ def test_of_500_files_only_changed_passages_are_embedded_again(
     deleted.unlink()
     assert sync().startswith("1 added, 3 changed, 2 removed, 495 unchanged")
     new = passages() - before
+    # A run that replaces records tries the model first.
+    assert embedded.pop(0).startswith("test ")
     # The server checks the vectors that a write brings by embedding one of their passages.
     [sample] = set(embedded) - new
     assert sample in moved.read_text() and len(embedded) == len(new) + 1 and 3 <= len(new) <= 15
@@ -236,3 +239,26 @@ def test_words_come_first_and_vectors_follow_after_a_kill(program, tmp_path, ser
         assert docs.search_passages(text, score_threshold=0.99)[0].id == "book/heat.txt"
         [copy], [original] = db.import_file(tmp_path / "copy.jsonl").scroll(), docs.scroll()
         assert (copy.metadata, copy.passages) == (original.metadata, original.passages)
+
+
+def test_a_failing_model_takes_no_record_out_of_the_searches(program, tmp_path, service):
+    url, embedded = service
+    (tmp_path / "book").mkdir()
+    heat = tmp_path / "book/heat.txt"
+    heat.write_text("The first boiler")
+    with vecraft.connect(program.serve("--data", "data", "--embedding-url", url).endpoint) as db:
+        model = {"provider": "openai", "url": url, "model": "mock", "dimension": 4}
+        docs = db.create_collection("docs", embedding=model, passages=True)
+        docs.sync(tmp_path / "book")
+        [before] = docs.scroll(consistency_level="strong")
+
+        embedded.append(WRONG_KEY)
+        heat.write_text("The second boiler")
+        with pytest.warns(match="heat.txt is not indexed: its record stays.*401"):
+            assert docs.sync(tmp_path / "book").failed.keys() == {"heat.txt"}
+        [kept] = docs.scroll(consistency_level="strong")
+        assert before.passages and (kept.version, kept.passages) == (before.version, before.passages)
+
+        embedded.clear()
+        assert docs.sync(tmp_path / "book").changed == ["heat.txt"]
+        assert embedded[-1] == "The second boiler"

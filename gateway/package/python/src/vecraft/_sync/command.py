@@ -45,15 +45,16 @@ def _client(given: dict[str, Any]) -> Operations:
 def _once(client: Operations, folder: Folder, given: dict[str, Any], told: set[str]) -> int:
     """``told`` has the problems of the last run, which are not repeated."""
     run = Run(client, given["collection"], folder, dry_run=given["dry_run"], force=given["force"])
-    for done, (path, outcome) in enumerate(run.steps(), 1):
+    # An agent sees in each answer how many vectors are missing, and must get the next edit at once.
+    waits = not given.get("mirror")
+    for done, (path, outcome) in enumerate(run.steps(waits), 1):
         if outcome:
             _note(f"[{done:,}/{len(run.pending):,}] {outcome} {path}")
     result = run.result
     for path in result.removed:
         _note(f"removed {path}")
     noted = time.monotonic()
-    # An agent sees in each answer how many vectors are missing, and must get the next edit at once.
-    for left in () if given.get("mirror") else run.vectors():
+    for left in run.vectors() if waits else ():
         if left and time.monotonic() - noted > _PROGRESS_SECONDS:
             _note(f"All words can be searched; texts to embed: {left:,}")
             noted = time.monotonic()

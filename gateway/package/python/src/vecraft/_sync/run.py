@@ -220,11 +220,24 @@ class Run:
             [id for path in replaced for id in self._stored[path].parts if id not in ids]
         )
 
-    def steps(self) -> Iterator[tuple[str, str | None]]:
-        """Each pending path once it is done: "added", "changed", or None if it is not written."""
+    def _spare_stored(self) -> None:
+        """A replaced record has no vectors until the model answers, so it is tried first."""
+        replaced = [path for path in self.pending if path in self._stored]
+        if replaced and (failure := self._source.model_failure()):
+            for path in replaced:
+                del self.pending[path]
+                self.result.failed[path] = f"its record stays, because the model fails: {failure}"
+
+    def steps(self, waits: bool) -> Iterator[tuple[str, str | None]]:
+        """Each pending path once it is done: "added", "changed", or None if it is not written.
+
+        A run that ``waits`` for its vectors replaces no record while the model fails.
+        """
         result = self.result
         if not self._dry_run:
             self._source.prepare()
+            if waits:
+                self._spare_stored()
         for batch in self._batches():
             if any(batch.values()) and not self._dry_run:
                 self._write(batch)
@@ -257,7 +270,7 @@ class Run:
         """Takes all steps, and warns of each file that has failed."""
         progress = Progress(len(self.pending), 0, shows_progress, "files")
         try:
-            for _ in self.steps():
+            for _ in self.steps(wait):
                 progress.add(1)
         finally:
             progress.close()

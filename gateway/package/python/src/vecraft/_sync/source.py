@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import uuid
 import warnings
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -76,6 +77,21 @@ class Source:
             if not 400 <= error.status < 429:
                 raise
             warn(f"to search the names of files, give {info.name} {changes}: {error.message}")
+
+    def model_failure(self) -> str | None:
+        """Why a record that is written now would not get its vectors, if the model fails."""
+        if self._embeds_later:
+            # No cache has the vector of this text.
+            query = {"query": {"nearest": {"text": f"test {uuid.uuid4().hex}"}}, "k": 1}
+            try:
+                with warnings.catch_warnings():
+                    warnings.simplefilter("ignore")
+                    self._client.query(self._collection, query)
+            except VecraftError as error:
+                if error.code not in ("embedding_unavailable", "invalid_argument"):
+                    raise
+                return error.message
+        return None
 
     def _id(self, path: str, part: int = 1) -> str:
         # No path has an empty name in it.
