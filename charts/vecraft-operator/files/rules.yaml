@@ -240,6 +240,15 @@ groups:
         annotations:
           summary: Gateway {{ $labels.pod }} in {{ $labels.namespace }} has lost events of the audit log
           description: The journal did not take them in time. With audit.mode Strict, reads fail instead.
+      - alert: VecraftEmbeddingStuck
+        expr: >-
+          sum by (namespace, app_kubernetes_io_instance)
+          (vecraft_gateway_waiting_records{state=~"failing|blocked"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} records in {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} do not get their vectors'
+          description: The embedding model fails, or refuses their texts. vecraft status names the collections and the cause.
       - alert: VecraftIssuerStale
         expr: >-
           max by (namespace, app_kubernetes_io_instance, issuer)

@@ -38,11 +38,8 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
-/**
- * What the filling of an embedding reads and writes. Records have their stored ids, so all tenants
- * are covered. Calls block. Safe for concurrent use.
- */
-public final class FillWriter {
+/** Fills embeddings through the journal and the replicas. Safe for concurrent use. */
+public final class FillWriter implements FillShards {
   private static final String PRINCIPAL = "standby";
   private static final long STEP_MILLIS = 10_000;
 
@@ -57,15 +54,23 @@ public final class FillWriter {
     this.collections = collections;
   }
 
-  /** The value that was made of a record's text. */
-  public record Filled(String text, NamedVector value) {}
+  @Override
+  public boolean isUnerased(CollectionState collection) {
+    // Another gateway may have acknowledged an erasure that this one has not seen yet.
+    return cluster
+        .catalogs()
+        .refresh()
+        .collection(collection.getId())
+        .filter(now -> now.getErasureStamp() == collection.getErasureStamp())
+        .isPresent();
+  }
 
-  /** After this, no partition takes a write that was prepared without the standby. */
+  @Override
   public void fence(CollectionState collection) {
     collections.open(context(), collection);
   }
 
-  /** How many records of a shard lack their value. */
+  @Override
   public long countMissing(FillTarget target, int shard) {
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
     return read(
@@ -75,7 +80,7 @@ public final class FillWriter {
         (reader, asOf) -> reader.count(lacking(target), asOf, deadline));
   }
 
-  /** The next of them by id, with their metadata. */
+  @Override
   public List<RecordView> missing(FillTarget target, int shard, Optional<String> after, int limit) {
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
     return read(
@@ -94,12 +99,12 @@ public final class FillWriter {
     return FilterParser.fromSql(TextFields.DEFAULT + " IS NOT NULL");
   }
 
-  /** The records that wait for an embedding, as far as this process knows. It never blocks. */
+  @Override
   public long pending(FillTarget target) {
     return cluster.replicas().pending(target.collection(), target.embedding());
   }
 
-  /** The value of an earlier version of a record, whose unchanged passages need no model. */
+  @Override
   public NamedVector earlierValue(FillTarget target, int shard, String id) {
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
     ShardTasks.Builder tasks = ShardTasks.newBuilder();
@@ -141,10 +146,8 @@ public final class FillWriter {
         .toList();
   }
 
-  /**
-   * Gives records of a shard their values, by id, if they still have these texts. Their versions
-   * are read only now, or a record whose other fields change often would never get its value.
-   */
+  /** Versions are read only now, or a record that changes often would never get its value. */
+  @Override
   public void attach(FillTarget target, int shard, Map<String, Filled> values) {
     CollectionState collection = target.collection();
     Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
@@ -187,7 +190,7 @@ public final class FillWriter {
     }
   }
 
-  /** Records that nothing was missing in any shard after the {@link #fence}. */
+  @Override
   public void markReady(CollectionState collection) {
     CollectionDefinition definition = collection.getDefinition();
     var ready =

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.admin.CollectionAdmin;
+import io.vecraft.coordinator.admin.FillShards;
 import io.vecraft.coordinator.admin.FillTarget;
 import io.vecraft.coordinator.admin.FillWriter;
 import io.vecraft.coordinator.read.CountRequestSpec;
@@ -178,7 +179,7 @@ class CapacityLimitTest {
     var values =
         Map.of(
             "a",
-            new FillWriter.Filled(
+            new FillShards.Filled(
                 "apple",
                 Standby.of(texts.getDefinition())
                     .orElseThrow()

@@ -24,6 +24,8 @@ final class StatusCommand extends ClientCommand {
   /** A journal that removes old segments stays below this share of its limit. */
   private static final int FILLING_PERCENT = 70;
 
+  private static final int ERROR_CHARS_MAX = 1_000;
+
   @Option(
       names = "--ignore-archive",
       description = "Do not examine the archive, as for a probe of the server alone.")
@@ -48,6 +50,7 @@ final class StatusCommand extends ClientCommand {
       String state = unsafe ? "running, but its archive has a problem" : "ready";
       out.line("%s is %s", api.endpoint(), ready == 200 ? state : "not ready");
       archive.ifPresent(health -> health.print(out));
+      collections.forEach(collection -> waiting(collection, out));
       out.line(
           "Version %s (commit %s)",
           cluster.path("version").asText(), cluster.path("commit").asText("unknown"));
@@ -59,6 +62,30 @@ final class StatusCommand extends ClientCommand {
       return ExitCodes.UNAVAILABLE;
     }
     return unsafe ? ExitCodes.FAILURE : ExitCodes.OK;
+  }
+
+  private static void waiting(JsonNode collection, Output out) {
+    String name = collection.path("name").asText();
+    JsonNode late = collection.path("vectors_pending");
+    if (late.has("records")) {
+      out.line(
+          "Records of %s that wait for their vectors: %,d%s",
+          name, late.path("records").asLong(), cause(late));
+    }
+    JsonNode standby = collection.path("standby");
+    if (standby.has("missing") && !standby.path("ready").asBoolean()) {
+      out.line(
+          "Records of %s that wait for the standby embedding: %,d%s",
+          name, standby.path("missing").asLong(), cause(standby));
+    }
+  }
+
+  private static String cause(JsonNode progress) {
+    String state =
+        progress.path("blocked").asBoolean() ? "They are blocked" : "The last attempt failed";
+    return progress.has("error")
+        ? ". %s: %s".formatted(state, Output.brief(progress.get("error").asText(), ERROR_CHARS_MAX))
+        : "";
   }
 
   private static void disks(JsonNode cluster, Output out) {

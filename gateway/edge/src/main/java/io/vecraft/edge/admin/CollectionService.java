@@ -94,6 +94,11 @@ public final class CollectionService {
         embeddings.differences(is.state().getDefinition().getEmbeddingJson()));
   }
 
+  /** The descriptions with the progress of their waiting records and of their standbys. */
+  public List<CollectionDescription> withProgress(List<CollectionDescription> all) {
+    return all.stream().map(changes::withProgress).toList();
+  }
+
   private static CollectionDescription warned(CollectionDescription is, List<Warning> first) {
     List<Warning> warnings = Stream.concat(first.stream(), is.warnings().stream()).toList();
     return new CollectionDescription(is.state(), is.records(), is.shards(), warnings);

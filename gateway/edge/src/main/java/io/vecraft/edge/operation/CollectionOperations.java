@@ -34,7 +34,7 @@ final class CollectionOperations {
                   () -> CollectionResponses.LIST,
                   a ->
                       new CollectionResponses.Listing(
-                          a.services().reads().list(a.call()),
+                          service(a).withProgress(a.services().reads().list(a.call())),
                           a.flag("summary"),
                           a.flag("models")
                               ? Optional.of(service(a).models(a.call()))

@@ -1,12 +1,11 @@
 package io.vecraft.edge.text;
 
-import com.google.common.collect.Maps;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
+import io.vecraft.coordinator.admin.FillShards;
 import io.vecraft.coordinator.admin.FillTarget;
-import io.vecraft.coordinator.admin.FillWriter;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.index.text.PassageSplitter;
@@ -20,149 +19,162 @@ import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.StandbyProgress;
 import io.vecraft.storage.read.RecordView;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The filling of one {@link FillTarget}. Nothing of it is durable, because the shards know what is
- * missing. For one thread.
+ * The filling of one {@link FillTarget}, as a state machine. A step makes one attempt, and never
+ * sleeps. Nothing of it is durable, because the shards know what is missing. One thread takes the
+ * steps; any may cancel it, or read its progress.
  *
- * <ol>
- *   <li>A pass fences the writes that were prepared without the standby, and counts what is
- *       missing. If nothing is, the standby is ready.
- *   <li>It reads the missing records of each shard in pages, embeds their texts and attaches them.
- *   <li>A record without a text, or whose text is refused, is left out. A pass that finds only such
- *       records is <i>blocked</i>.
- * </ol>
+ * <p>Invariant: no text is sent to a service without a check that it has not been erased.
  */
 final class VectorFill {
   private static final Logger LOG = LoggerFactory.getLogger(VectorFill.class);
   private static final int PAGE_RECORDS = 64;
   private static final long PAGE_BYTES = 1 << 20;
-
-  /** The writes of users wait behind one such call at most. */
-  private static final int TEXTS_PER_CALL = 64;
-
-  private static final long CALL_MS = 120_000;
+  private static final long STEP_MS = 120_000;
   private static final long PAUSE_MS = 250;
   private static final long PAUSE_MS_MAX = 30_000;
-  private static final long REPORT_MS = 500;
 
-  /**
-   * From this pause on, a step has failed so often that the cause may be its record or its shard.
-   */
-  private static final long SKIP_PAUSE_MS = 2_000;
+  /** After so many failures in a row, the cause may be the record or its shard. */
+  private static final int FAILURES_TO_SKIP = 3;
 
-  private record Text(String text, PassageDraft draft) {}
+  sealed interface State {
+    /** Begins a pass. If nothing is missing, a new standby is ready. */
+    record Counting() implements State {}
 
-  private final FillWriter writer;
+    /** Reads the next missing records, or ends the pass. */
+    record Reading(FillPass pass) implements State {}
+
+    /** Embeds texts of the page, or stores the records that have all their vectors. */
+    record Embedding(FillPass pass, FillPage page) implements State {}
+
+    /** Waits after a failure that may pass by itself. */
+    record BackingOff(State next, long untilNanos) implements State {}
+
+    /** Waits for a person: the provider refuses the call, or all records that are left. */
+    record Blocked(State next, long untilNanos) implements State {}
+  }
+
+  private final FillShards shards;
   private final EmbeddingProviders providers;
-  private final FillProgresses progresses;
   private final Limits limits;
-  private final Executor interruptibly;
+  private final LongSupplier nanos;
+  private final FillReport report;
+  private final ProviderWait waiting = new ProviderWait();
 
-  private final Deque<Integer> shards = new ArrayDeque<>();
-  private Optional<String> after = Optional.empty();
-  private final SequencedMap<String, Text> page = new LinkedHashMap<>();
+  /** The vectors of records that are not stored yet. They outlive a pass, for long records. */
   private final Map<String, float[]> made = new HashMap<>();
 
-  /** Whether the records of the page are embedded one by one, to find the one that is refused. */
-  private boolean singly;
-
-  /** A pass ends at an erasure, so that no erased text is sent to a provider later. */
+  private State state = new State.Counting();
+  private int failures;
   private long erasureStamp;
-
-  private boolean attachedInPass;
-  private String leftOut = "";
-  private String failure = "";
-  private long missing = -1;
   private long pending;
-  private boolean blocked;
-  private long pauseMs = PAUSE_MS;
-  private Deadline pause = Deadline.afterMillis(0);
-  private Deadline nextReport = Deadline.afterMillis(0);
 
+  /**
+   * @param providers that make one attempt for each call
+   */
   VectorFill(
-      FillWriter writer,
+      FillShards shards,
       EmbeddingProviders providers,
       FillProgresses progresses,
       Limits limits,
-      Executor interruptibly) {
-    this.writer = writer;
+      LongSupplier nanos) {
+    this.shards = shards;
     this.providers = providers;
-    this.progresses = progresses;
     this.limits = limits;
-    this.interruptibly = interruptibly;
+    this.nanos = nanos;
+    this.report = new FillReport(progresses, nanos);
   }
 
-  /** Takes one step, and returns whether the next may follow at once. */
-  boolean step(FillTarget target) {
-    // A request that prepares the standby again removes the progress, and so asks for an attempt.
-    // Nor does a record that is refused delay those that are written after it.
+  State state() {
+    return state;
+  }
+
+  StandbyProgress progress() {
+    return report.progress();
+  }
+
+  /** Ends the call in progress. Nothing is sent or reported afterwards. */
+  void cancel() {
+    report.end();
+    waiting.cancel();
+  }
+
+  /** Takes notice of the time and of changes of the collection; returns whether a step is due. */
+  boolean isDue(FillTarget target) {
     long before = pending;
-    pending = writer.pending(target);
-    if (blocked && (pending > before || progresses.of(target).isEmpty())) {
-      shards.clear();
-      blocked = false;
-      failure = "";
-      pause = Deadline.afterMillis(0);
+    pending = shards.pending(target);
+    boolean erased = target.collection().getErasureStamp() != erasureStamp;
+    erasureStamp = target.collection().getErasureStamp();
+    // An error may quote an erased text, and a refused record must not delay newer ones.
+    if (erased || (progress().getBlocked() && (pending > before || report.wasRemoved(target)))) {
+      report.error(target, "", false);
+      state =
+          state instanceof State.BackingOff(_, long until)
+              ? new State.BackingOff(new State.Counting(), until)
+              : new State.Counting();
     }
-    if (!pause.passed()) {
-      return false;
-    }
-    List<Integer> serving =
-        ShardSplits.serving(target.collection()).stream().map(ShardPlacement::getShard).toList();
-    try {
-      if (shards.isEmpty()
-          || !serving.containsAll(shards)
-          || target.collection().getErasureStamp() != erasureStamp) {
-        beginPass(target, serving);
-      } else if (page.isEmpty()) {
-        read(target);
-      } else {
-        fill(target);
-      }
-    } catch (VecraftException e) {
-      // After a change of the collection, the next step has its new state.
-      fail(
-          target,
-          e.code() == ErrorCode.MOVED ? leftOut : e.reason(),
-          e.code() == ErrorCode.INVALID_ARGUMENT);
-      if (!target.isNew() && pauseMs >= SKIP_PAUSE_MS) {
-        failure = e.reason();
-        skip();
-      }
-      if (e.pauseMs() > TimeUnit.NANOSECONDS.toMillis(pause.remainingNanos())) {
-        pause = Deadline.afterMillis(e.pauseMs());
-      }
-    }
-    return true;
+    state =
+        switch (state) {
+          case State.BackingOff(State next, long until) when hasPassed(until) -> next;
+          case State.Blocked(State next, long until) when hasPassed(until) -> next;
+          default -> state;
+        };
+    return !(state instanceof State.BackingOff || state instanceof State.Blocked);
   }
 
-  /** Leaves what keeps failing to the next pass, so that it does not hold up all other records. */
-  private void skip() {
-    if (page.isEmpty()) {
-      shards.poll();
-      after = Optional.empty();
-    } else if (singly) {
-      page.pollFirstEntry();
+  private boolean hasPassed(long until) {
+    return nanos.getAsLong() - until >= 0;
+  }
+
+  /** Takes one step if it is due. */
+  void step(FillTarget target) {
+    if (!isDue(target)) {
+      return;
     }
-    singly = true;
+    try {
+      state =
+          switch (state) {
+            case State.Reading(FillPass pass) when isValid(pass, target) -> read(target, pass);
+            case State.Embedding(FillPass pass, FillPage page) when isValid(pass, target) ->
+                fill(target, pass, page);
+            default -> count(target);
+          };
+    } catch (VecraftException e) {
+      state = afterFailure(target, e);
+    }
+  }
+
+  private static List<Integer> serving(FillTarget target) {
+    return ShardSplits.serving(target.collection()).stream().map(ShardPlacement::getShard).toList();
+  }
+
+  /** A split ends a pass. */
+  private static boolean isValid(FillPass pass, FillTarget target) {
+    return serving(target).containsAll(pass.shards());
+  }
+
+  private State count(FillTarget target) {
+    if (target.isNew() && !progress().hasMissing()) {
+      shards.fence(target.collection());
+    }
+    List<Integer> serving = serving(target);
+    long missing = serving.stream().mapToLong(shard -> count(target, shard)).sum();
+    report.counted(target, missing);
+    return missing == 0 ? finish(target) : new State.Reading(FillPass.over(serving));
   }
 
   private long count(FillTarget target, int shard) {
     try {
-      return writer.countMissing(target, shard);
+      return shards.countMissing(target, shard);
     } catch (VecraftException e) {
       if (target.isNew()) {
         throw e;
@@ -172,187 +184,166 @@ final class VectorFill {
     }
   }
 
-  private void beginPass(FillTarget target, List<Integer> serving) {
-    // The reported error may quote a text that is erased now.
-    if (erasureStamp != target.collection().getErasureStamp()) {
-      blocked = false;
-      failure = "";
-    }
-    erasureStamp = target.collection().getErasureStamp();
-    made.clear();
-    shards.clear();
-    page.clear();
-    after = Optional.empty();
-    attachedInPass = false;
-    leftOut = "";
-    if (missing < 0 && target.isNew()) {
-      writer.fence(target.collection());
-    }
-    missing = serving.stream().mapToLong(shard -> count(target, shard)).sum();
-    if (missing == 0) {
-      finish(target);
-      return;
-    }
-    shards.addAll(serving);
-    if (!blocked) {
-      report(target, failure);
-    }
-  }
-
-  private void finish(FillTarget target) {
-    pause = Deadline.afterMillis(PAUSE_MS);
+  private State finish(FillTarget target) {
     if (target.isNew()) {
-      writer.markReady(target.collection());
-      LOG.info(
-          "the standby embedding of collection {} is ready",
-          target.collection().getDefinition().getName());
+      shards.markReady(target.collection());
+      LOG.info("the standby embedding of collection {} is ready", name(target));
     }
+    return new State.BackingOff(new State.Counting(), after(PAUSE_MS));
   }
 
-  private void read(FillTarget target) {
-    made.clear();
-    singly = false;
+  private State read(FillTarget target, FillPass pass) {
     boolean isFirst = Standby.isFirst(target.collection().getDefinition());
-    List<RecordView> records = writer.missing(target, shards.element(), after, PAGE_RECORDS);
-    if (records.isEmpty()) {
-      shards.remove();
-      after = Optional.empty();
-      if (shards.isEmpty() && !attachedInPass && !leftOut.isEmpty()) {
-        fail(target, leftOut, true);
-      } else if (shards.isEmpty() && !attachedInPass && isFirst) {
-        finish(target);
-      }
-      return;
+    if (!pass.shards().isEmpty()) {
+      List<RecordView> records = shards.missing(target, pass.shard(), pass.after(), PAGE_RECORDS);
+      return records.isEmpty()
+          ? new State.Reading(pass.atNextShard())
+          : page(target, pass, records, isFirst);
     }
+    if (!pass.attached() && !pass.leftOut().isEmpty()) {
+      return pause(target, new State.Counting(), pass.leftOut(), true, 0);
+    }
+    // A first embedding also counts blank texts, which get no vector.
+    return isFirst && !pass.attached() ? finish(target) : new State.Counting();
+  }
 
-    Deadline deadline = Deadline.afterMillis(CALL_MS);
+  private State page(FillTarget target, FillPass begun, List<RecordView> records, boolean isFirst) {
+    long bytesMax = limits.get(Limit.PASSAGE_BYTES);
+    if ((long) made.size() * target.embedding().column().getDimension() * Float.BYTES > bytesMax) {
+      made.clear();
+    }
+    Deadline deadline = Deadline.afterMillis(STEP_MS);
     PassageSplitter splitter = providers.splitter(target.embedding().json(), deadline);
+    var page = new FillPage();
+    FillPass pass = begun;
     long bytes = 0;
     for (RecordView record : records) {
-      Optional<Text> text =
-          StoredTexts.textIn(record.metadata())
-              .map(found ->
-                  new Text(
-                      found,
-                      new PassageDraft(
-                          target.embedding(),
-                          splitter,
-                          found,
-                          target.isNew()
-                              ? NamedVector.getDefaultInstance()
-                              : writer.earlierValue(target, shards.element(), record.id()),
-                          deadline)));
-      long size = text.map(found -> found.draft.bytes()).orElse(0L);
-      bytes += size;
-      if (bytes > PAGE_BYTES && !page.isEmpty()) {
-        return;
-      }
-      after = Optional.of(record.id());
-      if (text.isEmpty()) {
-        if (!isFirst) {
-          leaveOut(record.id(), "it has a vector, but no metadata.text");
+      String id = record.id();
+      Optional<String> text = StoredTexts.textIn(record.metadata());
+      if (text.isPresent()) {
+        NamedVector earlier =
+            target.isNew()
+                ? NamedVector.getDefaultInstance()
+                : shards.earlierValue(target, pass.shard(), id);
+        var draft = new PassageDraft(target.embedding(), splitter, text.get(), earlier, deadline);
+        bytes += draft.bytes();
+        if (bytes > PAGE_BYTES && !page.isEmpty()) {
+          break;
         }
-      } else if (size > limits.get(Limit.PASSAGE_BYTES)) {
-        leaveOut(record.id(), "the vectors of its passages exceed --max-passage-bytes");
-      } else {
-        page.put(record.id(), text.get());
+        if (draft.bytes() > bytesMax) {
+          pass = pass.leavingOut(id, "the vectors of its passages exceed --max-passage-bytes");
+        } else {
+          page.add(id, text.get(), draft);
+        }
+      } else if (!isFirst) {
+        pass = pass.leavingOut(id, "it has a vector, but no metadata.text");
       }
+      pass = pass.behind(id);
     }
+    return next(pass, page);
   }
 
-  private void fill(FillTarget target) {
-    Map<String, Text> some = singly ? Map.ofEntries(page.firstEntry()) : new LinkedHashMap<>(page);
-    List<String> open =
-        some.values().stream()
-            .flatMap(text -> text.draft.missing().stream())
-            .filter(part -> !made.containsKey(part))
-            .distinct()
-            .limit(TEXTS_PER_CALL)
-            .toList();
-    Map<String, Text> done =
-        new LinkedHashMap<>(
-            Maps.filterValues(some, text -> made.keySet().containsAll(text.draft.missing())));
+  private static State next(FillPass pass, FillPage page) {
+    return page.isEmpty() ? new State.Reading(pass) : new State.Embedding(pass, page);
+  }
+
+  private State fill(FillTarget target, FillPass pass, FillPage page) {
     try {
-      if (!done.isEmpty()) {
-        attach(target, done);
-      } else {
-        interruptibly.execute(() -> embed(target, open));
+      Map<String, FillShards.Filled> values = page.complete(made);
+      if (values.isEmpty()) {
+        embed(target, pass, page.open(made));
+        return state;
       }
+      for (FillShards.Filled filled : values.values()) {
+        VectorChecks.checkEmbedded(
+            filled.value(), target.collection().getDefinition(), TextFields.DEFAULT);
+      }
+      shards.attach(target, pass.shard(), values);
+      page.remove(values.keySet(), made);
+      failures = 0;
+      report.attached(target, values.size(), pass.leftOut());
+      return next(pass.withAttached(), page);
     } catch (VecraftException e) {
       if (!e.field().equals(Optional.of(TextFields.DEFAULT))
           && e.code() != ErrorCode.LIMIT_EXCEEDED) {
         throw e;
       }
-      if (some.size() == 1) {
-        leaveOut(page.pollFirstEntry().getKey(), e.reason());
-      }
-      singly = true;
+      return next(page.narrow().map(id -> pass.leavingOut(id, e.reason())).orElse(pass), page);
     }
   }
 
-  private void embed(FillTarget target, List<String> parts) {
-    var work = new EmbeddingWork(parts.size());
+  private void embed(FillTarget target, FillPass pass, List<String> texts) {
+    var work = new EmbeddingWork(texts.size(), () -> waiting.aside(() -> requireUnerased(target)));
+    EmbeddingProvider provider = providers.provider(target.embedding().json()).orElseThrow();
+    Deadline deadline =
+        Deadline.afterMillis(Math.max(STEP_MS, 2 * limits.get(Limit.EMBEDDING_CALL_MS)));
+    int before = made.size();
     try {
-      float[][] vectors =
-          providers
-              .provider(target.embedding().json())
-              .orElseThrow()
-              .embed(parts, EmbeddingProvider.Purpose.DOCUMENT, work, Deadline.afterMillis(CALL_MS))
-              .vectors();
-      for (int i = 0; i < vectors.length; i++) {
-        made.put(parts.get(i), vectors[i]);
-      }
-    } catch (VecraftException e) {
+      waiting.run(() -> {
+        float[][] vectors =
+            provider.embed(texts, EmbeddingProvider.Purpose.DOCUMENT, work, deadline).vectors();
+        for (int i = 0; i < vectors.length; i++) {
+          work.set(i, vectors[i]);
+        }
+      });
+    } finally {
       // A service that limits its rate may never answer all texts of a call.
-      work.forEachDone((vector, i) -> made.put(parts.get(i), vector));
-      throw e;
+      work.forEachDone((vector, i) -> made.put(texts.get(i), vector));
+      // The other passages of a refused record are no sign that it will be taken.
+      if (made.size() > before && !progress().getBlocked()) {
+        failures = 0;
+        report.attached(target, 0, pass.leftOut());
+      }
     }
   }
 
-  private void attach(FillTarget target, Map<String, Text> some) {
-    var values = new LinkedHashMap<String, FillWriter.Filled>();
-    some.forEach((id, text) -> {
-      NamedVector value = text.draft.value(made);
-      VectorChecks.checkEmbedded(value, target.collection().getDefinition(), TextFields.DEFAULT);
-      values.put(id, new FillWriter.Filled(text.text, value));
-    });
-    writer.attach(target, shards.element(), values);
-    page.keySet().removeAll(values.keySet());
-    missing = Math.max(0, missing - values.size());
-    boolean hadFailed = pauseMs > PAUSE_MS;
-    attachedInPass = true;
-    failure = "";
-    blocked = false;
-    pauseMs = PAUSE_MS;
-    if (hadFailed || nextReport.passed()) {
-      report(target, leftOut);
+  private void requireUnerased(FillTarget target) {
+    if (!shards.isUnerased(target.collection())) {
+      throw new VecraftException(ErrorCode.MOVED, "records have been erased");
     }
   }
 
-  private void leaveOut(String id, String reason) {
-    if (leftOut.isEmpty()) {
-      leftOut =
-          "record %s cannot be embedded: %s; change its text, remove its vector or delete it"
-              .formatted(id, reason);
+  private State afterFailure(FillTarget target, VecraftException e) {
+    if (e.code() == ErrorCode.MOVED) {
+      // The next step has the new state of the collection.
+      return new State.BackingOff(state, after(PAUSE_MS));
     }
+    boolean skips = !target.isNew() && failures + 1 >= FAILURES_TO_SKIP && e.pauseMs() == 0;
+    boolean blocked = e.code() == ErrorCode.INVALID_ARGUMENT;
+    return pause(target, skips ? skipped() : state, e.reason(), blocked, e.pauseMs());
   }
 
-  private void fail(FillTarget target, String error, boolean needsUser) {
-    if (pauseMs == PAUSE_MS) {
+  /** Leaves what keeps failing to the next pass, so that it does not hold up all other records. */
+  private State skipped() {
+    return switch (state) {
+      case State.Reading(FillPass pass) when !pass.shards().isEmpty() ->
+          new State.Reading(pass.atNextShard());
+      case State.Embedding(FillPass pass, FillPage page) -> {
+        var _ = page.narrow();
+        yield next(pass, page);
+      }
+      default -> state;
+    };
+  }
+
+  private State pause(FillTarget target, State next, String error, boolean blocked, long askedMs) {
+    if (progress().getError().isEmpty() && failures == 0) {
       // The error may name a record, which does not belong into a log.
       LOG.info(
           "the texts of collection {} are embedded later; its description has the cause",
-          target.collection().getDefinition().getName());
+          name(target));
     }
-    blocked = needsUser;
-    pause = Deadline.afterMillis(pauseMs);
-    pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
-    report(target, error);
+    long ownMs = Math.min(PAUSE_MS_MAX, PAUSE_MS << Math.min(failures++, Integer.SIZE));
+    long until = after(Math.max(ownMs, askedMs));
+    report.error(target, error, blocked);
+    return blocked ? new State.Blocked(next, until) : new State.BackingOff(next, until);
   }
 
-  private void report(FillTarget target, String error) {
-    nextReport = Deadline.afterMillis(REPORT_MS);
-    var progress = StandbyProgress.newBuilder().setError(error).setBlocked(blocked);
-    progresses.put(target, (missing < 0 ? progress : progress.setMissing(missing)).build());
+  private long after(long millis) {
+    return nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  private static String name(FillTarget target) {
+    return target.collection().getDefinition().getName();
   }
 }

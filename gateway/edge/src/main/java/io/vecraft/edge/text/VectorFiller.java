@@ -1,6 +1,6 @@
 package io.vecraft.edge.text;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.MapMaker;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Idleness;
 import io.vecraft.coordinator.admin.FillTarget;
@@ -11,41 +11,56 @@ import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.store.LeaderElection;
 import io.vecraft.journal.catalog.store.MetaStore;
+import io.vecraft.proto.journal.StandbyProgress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Embeds the stored texts that wait for their vectors, or for a new standby. Collections take
- * turns, with one call of a provider at a time. One gateway is elected for it; two would only waste
- * work.
+ * Embeds the stored texts that wait for their vectors, or for a new standby. Each fill has a
+ * thread. Those of one provider take turns, and no provider waits for another. One gateway is
+ * elected for it; two would only waste work.
  */
 public final class VectorFiller implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration LEASE = Duration.ofSeconds(5);
+  private static final String EMBEDDING = "embedding";
+  private static final String FAILING = "failing";
+  private static final String BLOCKED = "blocked";
+  private static final Map<String, Double> NONE =
+      Map.of(EMBEDDING, 0.0, FAILING, 0.0, BLOCKED, 0.0);
 
   private final Supplier<Catalog> catalog;
-  private final Supplier<VectorFill> newFill;
   private final FillWriter writer;
   private final BooleanSupplier pace;
   private final FillProgresses progresses;
   private final EmbeddingProviders providers;
+  private final Limits limits;
+  private final Map<String, Lock> turns = new MapMaker().weakValues().makeMap();
   private final BackgroundLoop loop =
       new BackgroundLoop("standby", INTERVAL, this::round).restingWhenIdle();
+  private volatile boolean leads;
+  private volatile Map<String, Double> waiting = NONE;
 
   // Of the loop, then of close.
-  private final Map<String, VectorFill> fills = new HashMap<>();
+  private final Map<String, Worker> workers = new HashMap<>();
+  private final List<Worker> ending = new ArrayList<>();
   private Optional<LeaderElection> election = Optional.empty();
 
-  // Guarded by this.
-  private Optional<Thread> embedding = Optional.empty();
-  private boolean closed;
-
-  /** A filler that has not been started. It closes the providers. */
+  /**
+   * A filler that has not been started.
+   *
+   * @param providers that make one attempt for each call; the filler closes them
+   */
   public VectorFiller(
       Supplier<Catalog> catalog,
       FillWriter writer,
@@ -57,7 +72,7 @@ public final class VectorFiller implements AutoCloseable {
     this.pace = writer.pace();
     this.providers = providers;
     this.progresses = new FillProgresses(store);
-    this.newFill = () -> new VectorFill(writer, providers, progresses, limits, this::interruptibly);
+    this.limits = limits;
   }
 
   public VectorFiller start() {
@@ -65,8 +80,13 @@ public final class VectorFiller implements AutoCloseable {
     return this;
   }
 
+  /** The records that this gateway has to embed, by the state of their fill. */
+  public Map<String, Double> waiting() {
+    return waiting;
+  }
+
   private void round() {
-    if (fills.isEmpty() && election.isEmpty() && !pace.getAsBoolean()) {
+    if (workers.isEmpty() && election.isEmpty() && !pace.getAsBoolean()) {
       return;
     }
     Map<String, FillTarget> due =
@@ -75,24 +95,47 @@ public final class VectorFiller implements AutoCloseable {
             .flatMap(one -> FillTarget.of(one).stream())
             .filter(target -> target.isNew() || writer.pending(target) > 0)
             .collect(Collectors.toMap(FillProgresses::key, one -> one));
-    Sets.difference(fills.keySet(), due.keySet()).forEach(progresses::remove);
-    fills.keySet().retainAll(due.keySet());
+    endAllBut(due);
     if (due.isEmpty()) {
       resign();
-      return;
-    }
-    Idleness.PROCESS.noticeWork();
-    if (election.isEmpty()) {
+    } else if (election.isEmpty()) {
       election =
           Optional.of(LeaderElection.start(progresses.store(), "standby/filler", "filler", LEASE));
     }
-    if (election.get().leads()) {
-      due.forEach((key, target) -> {
-        if (fills.computeIfAbsent(key, _ -> newFill.get()).step(target)) {
-          loop.wake();
-        }
-      });
+    leads = election.filter(LeaderElection::leads).isPresent();
+    waiting = leads ? startAndCount(due) : NONE;
+    // Records that only wait for their next attempt let the server rest.
+    if (waiting.getOrDefault(EMBEDDING, 0.0) > 0) {
+      Idleness.PROCESS.noticeWork();
     }
+  }
+
+  private void endAllBut(Map<String, FillTarget> due) {
+    ending.removeIf(worker -> worker.thread.close(Duration.ZERO));
+    for (Worker worker : List.copyOf(workers.values())) {
+      FillTarget target = due.get(worker.key);
+      if (target == null || !worker.provider.equals(providerOf(target))) {
+        worker.cancel();
+        workers.remove(worker.key);
+        ending.add(worker);
+        progresses.remove(worker.key);
+      }
+    }
+  }
+
+  private Map<String, Double> startAndCount(Map<String, FillTarget> due) {
+    var counts = new TreeMap<>(NONE);
+    due.forEach((key, target) -> {
+      StandbyProgress is = workers.computeIfAbsent(key, _ -> new Worker(target)).fill.progress();
+      String state = is.getBlocked() ? BLOCKED : is.getError().isEmpty() ? EMBEDDING : FAILING;
+      long records = target.isNew() ? is.getMissing() : writer.pending(target);
+      counts.merge(state, (double) records, Double::sum);
+    });
+    return counts;
+  }
+
+  private static String providerOf(FillTarget target) {
+    return EmbeddingProviders.identity(target.embedding().json());
   }
 
   private void resign() {
@@ -100,35 +143,58 @@ public final class VectorFiller implements AutoCloseable {
     election = Optional.empty();
   }
 
-  /**
-   * A stop interrupts only the wait for a provider: elsewhere it would close the files of shards.
-   */
-  private void interruptibly(Runnable call) {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      embedding = Optional.of(Thread.currentThread());
-    }
-    try {
-      call.run();
-    } finally {
-      synchronized (this) {
-        embedding = Optional.empty();
-        Thread.interrupted();
-      }
-    }
-  }
-
   @Override
   public void close() {
-    loop.stop();
-    synchronized (this) {
-      closed = true;
-      embedding.ifPresent(Thread::interrupt);
-    }
     loop.close();
+    ending.addAll(workers.values());
+    ending.forEach(Worker::cancel);
+    ending.forEach(worker -> worker.thread.close());
     providers.close();
     resign();
+  }
+
+  /** The thread of one fill. */
+  private final class Worker {
+    private final long collection;
+    private final String key;
+    private final String provider;
+    private final Lock turn;
+    private final VectorFill fill =
+        new VectorFill(writer, providers, progresses, limits, System::nanoTime);
+    private final BackgroundLoop thread =
+        new BackgroundLoop("embedding", INTERVAL, this::step).restingWhenIdle();
+
+    Worker(FillTarget target) {
+      collection = target.collection().getId();
+      key = FillProgresses.key(target);
+      provider = providerOf(target);
+      turn = turns.computeIfAbsent(provider, _ -> new ReentrantLock(true));
+      thread.start().wake();
+    }
+
+    private void step() {
+      if (target().filter(fill::isDue).isPresent()) {
+        turn.lock();
+        try {
+          // The collection may have changed while others had their turns.
+          target().ifPresent(fill::step);
+        } finally {
+          turn.unlock();
+        }
+        thread.wake();
+      }
+    }
+
+    private Optional<FillTarget> target() {
+      return catalog.get().collection(collection).filter(_ -> leads).stream()
+          .flatMap(state -> FillTarget.of(state).stream())
+          .filter(one -> FillProgresses.key(one).equals(key) && providerOf(one).equals(provider))
+          .findFirst();
+    }
+
+    void cancel() {
+      thread.stop();
+      fill.cancel();
+    }
   }
 }

@@ -45,4 +45,9 @@ public record EmbeddingPolicy(
     return new EmbeddingPolicy(
         allowedUrls, keyDirectory, Duration.ofMillis(callMs), 4, textsPerCall);
   }
+
+  /** This policy for a caller that does its own waiting between attempts. */
+  public EmbeddingPolicy withOneAttempt() {
+    return new EmbeddingPolicy(allowedUrls, keyDirectory, callTimeout, 1, textsPerCallMax);
+  }
 }

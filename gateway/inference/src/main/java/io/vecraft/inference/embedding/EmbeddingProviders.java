@@ -1,5 +1,6 @@
 package io.vecraft.inference.embedding;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import io.vecraft.common.Deadline;
@@ -94,6 +95,13 @@ public final class EmbeddingProviders implements AutoCloseable {
   /** As {@link LocalModels#names}. */
   public List<String> localModels() {
     return models.names();
+  }
+
+  /** Equal for settings whose calls go to the same model at the same place. */
+  public static String identity(String embeddingJson) {
+    JsonNode settings = EmbeddingSettings.Reader.read(embeddingJson);
+    return List.of(settings.path("provider"), settings.path("url"), settings.path("model"))
+        .toString();
   }
 
   /** Whether the settings, which may be empty, name a local model. */

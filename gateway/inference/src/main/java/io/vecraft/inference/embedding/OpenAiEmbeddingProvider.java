@@ -153,10 +153,10 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
       int to = end(left, from, Math.min(most, textsInTime.get()));
       int size = to - from;
       long began = System.nanoTime();
-      Try answer = batch(left.subList(from, to), answerBy);
+      Try answer = batch(left.subList(from, to), work, answerBy);
       boolean quick = System.nanoTime() - began < quickNanos;
       if (size == 1 && isTooLong(answer)) {
-        answer = beginning(left.get(from), answer, answerBy);
+        answer = beginning(left.get(from), answer, work, answerBy);
         if (answer instanceof Try.Done) {
           work.noteCut(open.get(from));
         }
@@ -168,6 +168,7 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
           && refusal.mayBeAboutText()
           && (size == 1 || refusal.mayPass())) {
         requireWorking(answerBy);
+        work.beforeSending();
         answer = once(left.subList(from, to), answerBy);
       }
       if (answer instanceof Try.Done(float[][] batch, String model)) {
@@ -185,6 +186,9 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
         if (!answerBy.passed()) {
           most = size / 2;
           textsInTime.accumulateAndGet(most, Math::min);
+          if (policy.attemptsMax() == 1) {
+            throw unavailable(reason).withProgress();
+          }
         } else if (from == 0 && !quick) {
           // One batch has taken a whole attempt, so halving would take many more of them.
           textsInTime.accumulateAndGet(Math.ceilDiv(size, QUICK_PART), Math::min);
@@ -230,13 +234,13 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
    *
    * @param refusal of the whole text, which stands if no beginning is taken
    */
-  private Try beginning(String text, Try refusal, Deadline deadline) {
+  private Try beginning(String text, Try refusal, EmbeddingWork work, Deadline deadline) {
     Try best = refusal;
     int taken = TEXT_CHARS_MIN;
     for (int refused = text.length(); refused > taken * CUT_PRECISION; ) {
       int chars = (int) Math.sqrt((double) taken * refused);
       int end = Character.isLowSurrogate(text.charAt(chars)) ? chars - 1 : chars;
-      Try answer = batch(List.of(text.substring(0, end)), deadline);
+      Try answer = batch(List.of(text.substring(0, end)), work, deadline);
       if (isTooLong(answer)) {
         refused = chars;
       } else if (answer instanceof Try.Done) {
@@ -322,8 +326,9 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   }
 
   /** The first answer that a repetition does not improve, or the last for which there is time. */
-  private Try batch(List<String> texts, Deadline deadline) {
+  private Try batch(List<String> texts, EmbeddingWork work, Deadline deadline) {
     for (int attempt = 1; ; attempt++) {
+      work.beforeSending();
       Try answer = once(texts, deadline);
       boolean again = answer instanceof Try.Failed failed && failed.again();
       long ceiling = Math.min(PAUSE_MS_MAX, PAUSE_MS << attempt);

@@ -18,11 +18,23 @@ public final class EmbeddingWork {
 
   private final long arrival = ARRIVALS.incrementAndGet();
   private final AtomicReferenceArray<float[]> vectors;
+  private final Runnable check;
   private final Set<Integer> cut = new ConcurrentSkipListSet<>();
   private final AtomicInteger reported = new AtomicInteger();
 
   public EmbeddingWork(int texts) {
-    vectors = new AtomicReferenceArray<>(texts);
+    this(texts, () -> {});
+  }
+
+  /** Work whose check runs before each call of a service, and prevents that call by throwing. */
+  public EmbeddingWork(int texts, Runnable check) {
+    this.vectors = new AtomicReferenceArray<>(texts);
+    this.check = check;
+  }
+
+  /** Throws if the texts may no longer leave the process. */
+  public void beforeSending() {
+    check.run();
   }
 
   /** It is smaller for work that began earlier. */

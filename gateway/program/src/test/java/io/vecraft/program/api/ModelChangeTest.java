@@ -14,19 +14,15 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.vecraft.client.CollectionSpec;
 import io.vecraft.client.VecraftClient;
-import io.vecraft.program.cli.CommandLines;
 import io.vecraft.proto.api.AlterCollectionRequest;
 import io.vecraft.proto.api.CollectionServiceGrpc;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -317,7 +313,7 @@ class ModelChangeTest {
         .isEqualTo("invalid_argument");
 
     Path key = Files.writeString(directory.resolve("key"), "made-up");
-    run(
+    server.run(
         0,
         "collection",
         "alter",
@@ -340,40 +336,40 @@ class ModelChangeTest {
     String past = server.write("undone", "a", "apple").get("hlc").asText();
     String first = server.write("undone", "a", "berries").get("request_id").asText();
     String second = server.write("undone", "a", "cedar tree").get("request_id").asText();
-    assertThat(run(4, "embedding", "switch", "undone")).contains("prepare one first");
-    run(0, "embedding", "prepare", "undone", server.byService().replace('\'', '"'));
+    assertThat(server.run(4, "embedding", "switch", "undone")).contains("prepare one first");
+    server.run(0, "embedding", "prepare", "undone", server.byService().replace('\'', '"'));
     assertThat(
-            run(
+            server.run(
                 0,
                 "embedding",
                 "compare",
                 "undone",
                 Files.writeString(directory.resolve("q.txt"), "tree").toString()))
         .contains("share 100%");
-    run(0, "embedding", "switch", "undone");
+    server.run(0, "embedding", "switch", "undone");
 
-    run(0, "undo", second);
+    server.run(0, "undo", second);
     assertThat(server.read("undone", "a").at("/vector/0").asInt()).isEqualTo("berries".length());
-    run(0, "embedding", "drop-standby", "undone");
-    run(0, "undo", first);
+    server.run(0, "embedding", "drop-standby", "undone");
+    server.run(0, "undo", first);
     assertThat(server.read("undone", "a").at("/vector/0").asInt()).isEqualTo("apple".length());
-    assertThat(run(2, "export", "undone", "--as-of", past)).contains("--no-vectors");
+    assertThat(server.run(2, "export", "undone", "--as-of", past)).contains("--no-vectors");
   }
 
   @Test
   void theSwitchSaysWhatIsLeftToDo() throws IOException {
     Path file =
         Files.writeString(directory.resolve("imported.jsonl"), "{\"id\":\"a\",\"text\":\"apple\"}");
-    run(0, "import", file.toString());
+    server.run(0, "import", file.toString());
     server.ok("PUT", "words-alone", "{'text_fields':{'text':{}}}");
     for (String name : List.of("imported", "words-alone")) {
       begin(name, PLAIN);
       awaitStandby(name, "ready");
     }
 
-    assertThat(run(0, "embedding", "switch", "imported"))
+    assertThat(server.run(0, "embedding", "switch", "imported"))
         .contains("drop-standby", "collection alter imported --annotations vecraft.search_mode=");
-    assertThat(run(0, "embedding", "switch", "words-alone").strip())
+    assertThat(server.run(0, "embedding", "switch", "words-alone").strip())
         .isEqualTo("Switched the embedding of collection words-alone.");
   }
 
@@ -448,19 +444,6 @@ class ModelChangeTest {
     } finally {
       channel.shutdownNow();
     }
-  }
-
-  private static String run(int exit, String... arguments) {
-    var printed = new StringWriter();
-    var out = new PrintWriter(printed, true);
-    String[] line =
-        Stream.concat(
-                Stream.of(arguments), Stream.of("--endpoint=http://127.0.0.1:" + server.port()))
-            .toArray(String[]::new);
-    assertThat(CommandLines.whole().setOut(out).setErr(out).execute(line))
-        .as("%s", printed)
-        .isEqualTo(exit);
-    return printed.toString();
   }
 
   @Test

@@ -10,10 +10,13 @@ import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.LocalModels;
 import io.vecraft.inference.model.ModelSource;
 import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.cli.CommandLines;
 import io.vecraft.program.model.TinyModel;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +93,23 @@ final class PassageServer implements AutoCloseable {
             path.startsWith("/") ? path : "/v1/collections/" + path,
             body.replace('\'', '"'),
             headers));
+  }
+
+  String metrics() {
+    return http.send("GET", "/metrics", "").text();
+  }
+
+  /** Runs a command against it, and returns what that has printed. */
+  String run(int exit, String... arguments) {
+    var printed = new StringWriter();
+    var out = new PrintWriter(printed, true);
+    String[] line =
+        Stream.concat(Stream.of(arguments), Stream.of("--endpoint=http://127.0.0.1:" + port()))
+            .toArray(String[]::new);
+    assertThat(CommandLines.whole().setOut(out).setErr(out).execute(line))
+        .as("%s", printed)
+        .isEqualTo(exit);
+    return printed.toString();
   }
 
   JsonNode ok(String method, String path, String body) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,6 +38,7 @@ class PendingVectorsTest {
   @AfterEach
   void reset() {
     server.service.refuses = _ -> false;
+    server.service.answers = _ -> true;
   }
 
   private static JsonNode later(String name, String id, String text) {
@@ -223,5 +225,58 @@ class PendingVectorsTest {
     later("crash", "b", "apple");
     await().atMost(Duration.ofMinutes(3)).until(() -> server.read("crash", "b").has("passages"));
     server.ok("DELETE", "crash", "");
+  }
+
+  @Test
+  void aServiceThatHangsHoldsUpNoOtherProvider() {
+    server.create("hanging", server.byService());
+    server.create("beside", HASHING);
+    var calls = new AtomicInteger();
+    server.service.answers = _ -> calls.incrementAndGet() < 0;
+    later("hanging", "a", "cedar");
+    await().atMost(Duration.ofMinutes(2)).until(() -> calls.get() > 0);
+
+    later("beside", "b", "apple");
+
+    await().atMost(Duration.ofMinutes(3)).until(() -> server.read("beside", "b").has("passages"));
+    assertThat(calls).as("calls; the first has not timed out yet").hasValue(1);
+    server.ok("DELETE", "hanging", "");
+  }
+
+  @Test
+  void blockedRecordsShowInTheStatusAndInAMetric() {
+    server.create("shown", server.byService());
+    refuse("cedar");
+    later("shown", "a", text("cedar"));
+    awaitPending("shown", 1);
+
+    assertThat(server.run(0, "status"))
+        .contains("Records of shown that wait for their vectors: 1. They are blocked: record a");
+    String blocked = "vecraft_gateway_waiting_records{state=\"blocked\",} ";
+    await().atMost(Duration.ofMinutes(2)).until(() -> server.metrics().contains(blocked + "1.0"));
+
+    server.post("shown/vectors/delete", "{'id':'a'}");
+    await().atMost(Duration.ofMinutes(2)).until(() -> server.metrics().contains(blocked + "0.0"));
+    assertThat(server.run(0, "status")).doesNotContain("Records of shown");
+  }
+
+  @Test
+  void aTextThatIsErasedDuringACallIsNotSentAgain() {
+    server.create("erased", server.byService());
+    var sent = new AtomicInteger();
+    server.service.refuses =
+        texts -> {
+          if (texts.contains("cedar") && sent.incrementAndGet() == 1) {
+            server.post("/v1/erasures", "{'collection':'erased','ids':['a']}");
+          }
+          return texts.contains("cedar");
+        };
+    server.upsert(
+        "erased",
+        "{'id':'a','text':'cedar','embed_later':true},{'id':'b','text':'pear','embed_later':true}");
+
+    await().atMost(Duration.ofMinutes(2)).until(() -> server.read("erased", "b").has("passages"));
+
+    assertThat(sent).hasValue(1);
   }
 }

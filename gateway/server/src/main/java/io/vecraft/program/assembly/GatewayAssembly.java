@@ -25,6 +25,7 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.edge.text.VectorFiller;
+import io.vecraft.inference.embedding.EmbeddingPolicy;
 import io.vecraft.inference.embedding.EmbeddingProviders;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.AccessState;
@@ -82,7 +83,8 @@ public record GatewayAssembly(
   public GatewayServer start(GatewaySettings settings, Metrics metrics, Tracing tracing) {
     warnIfOpen(settings);
     Limits limits = settings.limits();
-    EmbeddingProviders embeddings = embeddings(settings);
+    EmbeddingProviders embeddings =
+        new EmbeddingProviders(embeddingPolicy(settings), settings.models());
     return GatewayServer.start(
         config(settings),
         parts(
@@ -142,22 +144,24 @@ public record GatewayAssembly(
     return new Eraser(cluster, requestIds, admin.levels(), archive, places);
   }
 
-  private static EmbeddingProviders embeddings(GatewaySettings settings) {
-    return new EmbeddingProviders(
-        settings.limits().embeddingPolicy(settings.embeddingUrls(), settings.embeddingKeys()),
-        settings.models());
+  private static EmbeddingPolicy embeddingPolicy(GatewaySettings settings) {
+    return settings.limits().embeddingPolicy(settings.embeddingUrls(), settings.embeddingKeys());
   }
 
   /** Starts to embed stored texts. The caller closes it. */
-  public VectorFiller startFiller(GatewaySettings settings) {
+  public VectorFiller startFiller(GatewaySettings settings, Metrics metrics) {
     var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
-    return new VectorFiller(
-            cluster.catalogs()::current,
-            admin.standby(),
-            embeddings(settings),
-            store,
-            settings.limits())
-        .start();
+    var providers =
+        new EmbeddingProviders(embeddingPolicy(settings).withOneAttempt(), settings.models());
+    var filler =
+        new VectorFiller(
+            cluster.catalogs()::current, admin.standby(), providers, store, settings.limits());
+    metrics.gauge(
+        "vecraft_gateway_waiting_records",
+        "Records that this gateway has to embed, by whether that proceeds, fails or is blocked",
+        "state",
+        filler::waiting);
+    return filler.start();
   }
 
   /** Starts to delete the records that expire. The caller closes it. */

@@ -80,7 +80,7 @@ public final class GatewayProcess implements AutoCloseable {
     GatewayServer gateway = node.add(assembly.start(settings, node.metrics(), node.tracing()));
     node.add(assembly.startExpiry(node.metrics()));
     node.add(assembly.startErasures(settings.limits(), node.metrics()));
-    node.add(assembly.startFiller(settings));
+    node.add(assembly.startFiller(settings, node.metrics()));
     node.serveOps(List.of(readable(queries)));
     node.register(new HostAndPort(settings.host(), gateway.port()));
     return new GatewayProcess(node, gateway);

@@ -172,7 +172,7 @@ public final class Standalone implements AutoCloseable {
       nodes.forEach(StorageNode::checkpointAtClose);
       opened.add(assembly.startExpiry(metrics));
       opened.add(assembly.startErasures(config.limits(), metrics));
-      opened.add(assembly.startFiller(gatewaySettings(config)));
+      opened.add(assembly.startFiller(gatewaySettings(config), metrics));
       opened.add(
           LocalSplits.start(
               journal, served.catalogs(), nodes, config.limit(EngineLimit.SPLIT_RECORDS)));

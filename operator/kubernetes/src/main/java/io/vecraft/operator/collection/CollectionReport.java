@@ -147,6 +147,18 @@ final class CollectionReport {
                 ? "; its expiry is paused, as after a restore, until ttl.paused is set to false"
                 : ""));
     reachable();
+    present.map(is -> is.get("vectors_pending")).ifPresent(this::waitForVectors);
+  }
+
+  private void waitForVectors(JsonNode pending) {
+    boolean fails = pending.has("error");
+    conditions.add(
+        "VectorsPending",
+        true,
+        pending.path("blocked").asBoolean() ? "Blocked" : fails ? "Failing" : "Embedding",
+        "records that wait for their vectors: "
+            + pending.path("records").asLong()
+            + (fails ? "; " + pending.get("error").asText() : ""));
   }
 
   private void reachable() {

@@ -1,0 +1,252 @@
+package io.vecraft.edge.text;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.vecraft.coordinator.admin.FillShards;
+import io.vecraft.coordinator.admin.FillTarget;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.text.VectorFill.State;
+import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.inference.embedding.EmbeddingProviders;
+import io.vecraft.journal.catalog.store.SqliteMetaStore;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.read.RecordView;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The states of a fill, with a clock that the test moves and a service on a socket. */
+class VectorFillTest {
+  private static final int ASKED_SECONDS = 40;
+  private static final int STEPS_MAX = 1_000;
+
+  private final TreeMap<String, String> waiting = new TreeMap<>();
+  private final List<List<String>> calls = new CopyOnWriteArrayList<>();
+  private final CollectionState.Builder collection = CollectionState.newBuilder().setId(1);
+  private volatile ToIntFunction<List<String>> status = _ -> 200;
+  private long nanos;
+  private HttpServer service;
+  private SqliteMetaStore store;
+  private EmbeddingProviders providers;
+  private VectorFill fill;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    service.createContext("/", this::answer);
+    service.start();
+    URI url = URI.create("http://127.0.0.1:" + service.getAddress().getPort() + "/v1");
+    collection.addPlacementsBuilder();
+    collection
+        .getDefinitionBuilder()
+        .setShards(1)
+        .setEmbeddingJson(
+            "{'provider':'openai','model':'m','dimension':2,'url':'%s','passages':{'tokens':16}}"
+                .formatted(url)
+                .replace('\'', '"'))
+        .getEmbeddingColumnBuilder()
+        .setNumber(1)
+        .setDimension(2)
+        .setMetric("l2")
+        .setPassages(true);
+    Limits limits = Limits.defaults().with(Limit.EMBEDDING_TEXTS, 2);
+    store = SqliteMetaStore.open(directory.resolve("meta"));
+    providers =
+        new EmbeddingProviders(
+            limits.embeddingPolicy(List.of(url), Optional.empty()).withOneAttempt());
+    fill = new VectorFill(new Shards(), providers, new FillProgresses(store), limits, () -> nanos);
+  }
+
+  @AfterEach
+  void stop() {
+    providers.close();
+    store.close();
+    service.stop(0);
+  }
+
+  @Test
+  void theFirstFailureIsShownAndPausesGrowUntilTheServiceAnswers() {
+    waiting.put("a", "apple");
+    status = _ -> 503;
+    run();
+    assertThat(calls).hasSize(1);
+    assertThat(fill.progress().getError()).contains("503");
+
+    var pauses = new ArrayList<Long>();
+    for (int i = 0; i < 9; i++) {
+      pauses.add(runAfterThePause().toMillis());
+    }
+    assertThat(pauses)
+        .containsExactly(250L, 500L, 1000L, 2000L, 4000L, 8000L, 16_000L, 30_000L, 30_000L);
+    assertThat(calls).hasSize(10);
+
+    status = _ -> 200;
+    runAfterThePause();
+    assertThat(waiting).isEmpty();
+    assertThat(fill.progress().getError()).isEmpty();
+  }
+
+  @Test
+  void anErasureDuringThePauseThatAServiceAsksForKeepsThePauseAndDropsTheText() {
+    waiting.putAll(Map.of("a", "apple", "b", "berry"));
+    status = _ -> 429;
+    run();
+
+    waiting.remove("a");
+    collection.setErasureStamp(7);
+    status = _ -> 200;
+    run();
+
+    assertThat(runAfterThePause()).hasSeconds(ASKED_SECONDS);
+    assertThat(calls).containsExactly(List.of("apple", "berry"), List.of("berry"));
+  }
+
+  @Test
+  void aLongRecordKeepsItsProgressThroughFailuresAndErasuresOfOthers() {
+    List<String> passages =
+        IntStream.range(0, 8).mapToObj(i -> ("word%d ".formatted(i)).repeat(7).strip()).toList();
+    waiting.put("long", String.join("\n\n", passages));
+    var answered = new CopyOnWriteArrayList<String>();
+    status = texts -> calls.size() % 6 == 0 && answered.addAll(texts) ? 200 : 503;
+
+    run();
+    for (int i = 0; i < 30 && !waiting.isEmpty(); i++) {
+      collection.setErasureStamp(1 + i / 4);
+      runAfterThePause();
+    }
+
+    assertThat(waiting).isEmpty();
+    assertThat(answered).isEqualTo(passages);
+  }
+
+  @Test
+  void aRefusedRecordBlocksOnlyItself() {
+    waiting.putAll(Map.of("a", "apple", "b", "bad"));
+    status = texts -> texts.contains("bad") ? 400 : 200;
+    run();
+    assertThat(fill.state()).isInstanceOf(State.Blocked.class);
+    assertThat(fill.progress().getError()).startsWith("record b cannot be embedded");
+    assertThat(waiting).containsOnlyKeys("b");
+
+    runAfterThePause();
+    assertThat(fill.progress().getBlocked()).isTrue();
+
+    waiting.put("c", "cedar");
+    run();
+    assertThat(waiting).containsOnlyKeys("b");
+  }
+
+  private void run() {
+    for (int steps = 0; fill.isDue(target()); steps++) {
+      assertThat(steps).as("steps without a pause").isLessThan(STEPS_MAX);
+      fill.step(target());
+    }
+  }
+
+  /** Returns the length of the pause. */
+  private Duration runAfterThePause() {
+    long began = nanos;
+    while (!fill.isDue(target())) {
+      nanos += Duration.ofMillis(250).toNanos();
+    }
+    run();
+    return Duration.ofNanos(nanos - began);
+  }
+
+  private FillTarget target() {
+    return FillTarget.of(collection.build()).getFirst();
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    JsonNode input = new JsonMapper().readTree(exchange.getRequestBody()).get("input");
+    List<String> texts = input.valueStream().map(JsonNode::asText).toList();
+    calls.add(texts);
+    int code = status.applyAsInt(texts);
+    if (code == 429) {
+      exchange.getResponseHeaders().add("Retry-After", Integer.toString(ASKED_SECONDS));
+    }
+    String body =
+        texts.stream()
+            .map(_ -> "{\"embedding\":[1,1]}")
+            .collect(Collectors.joining(",", "{\"data\":[", "]}"));
+    try (exchange) {
+      exchange.sendResponseHeaders(code, body.length());
+      exchange.getResponseBody().write(body.getBytes(UTF_8));
+    }
+  }
+
+  /** One shard, whose waiting records are those of the test. */
+  private final class Shards implements FillShards {
+    @Override
+    public long pending(FillTarget target) {
+      return waiting.size();
+    }
+
+    @Override
+    public boolean isUnerased(CollectionState known) {
+      return known.getErasureStamp() == collection.getErasureStamp();
+    }
+
+    @Override
+    public long countMissing(FillTarget target, int shard) {
+      return waiting.size();
+    }
+
+    @Override
+    public List<RecordView> missing(
+        FillTarget target, int shard, Optional<String> after, int limit) {
+      return waiting.tailMap(after.orElse(""), false).entrySet().stream()
+          .limit(limit)
+          .map(one -> new RecordView(one.getKey(), 1, metadata(one.getValue()), new float[0]))
+          .toList();
+    }
+
+    private static byte[] metadata(String text) {
+      String json = new JsonMapper().createObjectNode().put("text", text).toString();
+      return MetadataJson.canonical(json.getBytes(UTF_8), MetadataJson.BYTES_MAX);
+    }
+
+    @Override
+    public NamedVector earlierValue(FillTarget target, int shard, String id) {
+      return NamedVector.getDefaultInstance();
+    }
+
+    @Override
+    public void attach(FillTarget target, int shard, Map<String, Filled> values) {
+      waiting.keySet().removeAll(values.keySet());
+    }
+
+    @Override
+    public void fence(CollectionState known) {
+      throw new AssertionError("there is no standby");
+    }
+
+    @Override
+    public void markReady(CollectionState known) {
+      throw new AssertionError("there is no standby");
+    }
+  }
+}
