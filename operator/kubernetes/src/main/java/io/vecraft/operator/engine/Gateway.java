@@ -236,7 +236,7 @@ public final class Gateway {
    * Creates a key with all permissions, and revokes the earlier keys of operators, also of those in
    * the cluster that this one was restored from.
    *
-   * @param keep stores the text of the key; an exception leaves earlier keys valid
+   * @param keep stores the text of the key. It comes last, because only a missing key is made again
    */
   public void createOperatorKey(Consumer<String> keep) throws GatewayException {
     String name = "operator of " + owner;
@@ -245,7 +245,6 @@ public final class Gateway {
     JsonNode made =
         call("POST", KEYS, Optional.of(definition))
             .orElseThrow(() -> new GatewayException(NOT_FOUND, "the gateways create no keys"));
-    keep.accept(made.path("key").asText());
     String id = made.path("id").asText();
     JsonNode keys = call("GET", KEYS, Optional.empty()).orElseGet(JSON::createObjectNode);
     for (JsonNode other : keys.path("keys")) {
@@ -254,6 +253,7 @@ public final class Gateway {
         call("DELETE", KEYS + "/" + other.path("id").asText(), Optional.empty());
       }
     }
+    keep.accept(made.path("key").asText());
   }
 
   private void required(String method, String collection, ObjectNode body) throws GatewayException {

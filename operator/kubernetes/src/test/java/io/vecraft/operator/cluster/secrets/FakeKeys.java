@@ -23,6 +23,7 @@ final class FakeKeys implements AutoCloseable {
   // Guarded by this.
   private String first;
   private int made;
+  private boolean failsToRevoke;
 
   /** Names and grants of created keys, by their text; guarded by this. */
   private final Map<String, String> keys = new LinkedHashMap<>();
@@ -57,6 +58,10 @@ final class FakeKeys implements AutoCloseable {
     keys.remove(key);
   }
 
+  synchronized void failToRevoke(boolean fails) {
+    failsToRevoke = fails;
+  }
+
   private synchronized void handle(HttpExchange exchange) throws IOException {
     JsonNode body = JSON.readTree(exchange.getRequestBody().readAllBytes());
     String key =
@@ -71,6 +76,8 @@ final class FakeKeys implements AutoCloseable {
       String text = "vk_" + ++made + "_secret";
       keys.put(text, body.path("name").asText() + " " + body.path("grants"));
       answer(exchange, 201, described(text).put("key", text));
+    } else if (exchange.getRequestMethod().equals("DELETE") && failsToRevoke) {
+      answer(exchange, 503, JSON.createObjectNode());
     } else if (exchange.getRequestMethod().equals("DELETE") && path.startsWith(PATH)) {
       String id = path.substring(PATH.length() + 1);
       keys.keySet().removeIf(text -> id(text).equals(id));

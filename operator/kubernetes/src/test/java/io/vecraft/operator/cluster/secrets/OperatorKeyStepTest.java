@@ -118,6 +118,17 @@ class OperatorKeyStepTest {
   }
 
   @Test
+  void aRevocationThatFailsIsRepeated() {
+    step.run(cluster);
+    kubernetes.client().resource(own()).delete();
+    gateways.failToRevoke(true);
+    step.run(cluster);
+    gateways.failToRevoke(false);
+    step.run(cluster);
+    assertThat(gateways.keys()).containsOnlyKeys(ClusterSecrets.text(own(), "key"));
+  }
+
+  @Test
   void withoutAValidKeyNothingIsStored() throws Exception {
     storeFirst("a key that the gateways have not read yet");
     step.run(cluster);
