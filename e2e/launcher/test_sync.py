@@ -257,7 +257,10 @@ def test_a_failing_model_takes_no_record_out_of_the_searches(program, tmp_path, 
         with pytest.warns(match="heat.txt is not indexed: its record stays.*401"):
             assert docs.sync(tmp_path / "book").failed.keys() == {"heat.txt"}
         [kept] = docs.scroll(consistency_level="strong")
-        assert before.passages and (kept.version, kept.passages) == (before.version, before.passages)
+        assert before.passages and (kept.version, kept.passages) == (
+            before.version,
+            before.passages,
+        )
 
         embedded.clear()
         assert docs.sync(tmp_path / "book").changed == ["heat.txt"]

@@ -26,7 +26,9 @@
     </exclusions></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId></dependency>
     <!-- Of the client's transports, only this one pings its connections. -->
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-okhttp</artifactId><exclusions>
+      <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
+    </exclusions></dependency>
     <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId></dependency>

@@ -51,7 +51,10 @@ class Database:
     def syncs(self, writes: int) -> float:
         command = ["strace", "-fq", "-e", "fsync,fdatasync,msync", "-e", "status=successful"]
         command += [f"--attach={pid}" for pid in self.pids]
-        with tempfile.TemporaryFile("w+") as calls, subprocess.Popen(command, stderr=calls) as trace:
+        with (
+            tempfile.TemporaryFile("w+") as calls,
+            subprocess.Popen(command, stderr=calls) as trace,
+        ):
             # strace needs a moment to attach to all threads.
             time.sleep(2)
             self.write(writes)

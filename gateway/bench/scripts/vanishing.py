@@ -27,12 +27,13 @@ def cluster(*flags: str) -> Iterator[tuple[list[str], pathlib.Path]]:
         shutil.rmtree(directory / "data")
         with _changing(directory) as processes:
             names = {process["host"]: process["name"] for process in processes}
+            hosts = f"JDK_JAVA_OPTIONS=-Djdk.net.hosts.file={directory / 'hosts'}"
             for process in (p for p in processes if p["role"] != "etcd"):
-                process["command"] = [
-                    "env",
-                    f"JDK_JAVA_OPTIONS=-Djdk.net.hosts.file={directory / 'hosts'}",
-                    *(re.sub(r"[\d.]+", lambda n: names.get(n[0], n[0]), w) for w in process["command"]),
-                ]
+                named = (
+                    re.sub(r"[\d.]+", lambda number: names.get(number[0], number[0]), word)
+                    for word in process["command"]
+                )
+                process["command"] = ["env", hosts, *named]
         running.vecraft("cluster", "up", f"--directory={directory}")
         yield endpoints, directory
 
