@@ -250,13 +250,13 @@ def test_a_failing_model_takes_no_record_out_of_the_searches(program, tmp_path, 
         model = {"provider": "openai", "url": url, "model": "mock", "dimension": 4}
         docs = db.create_collection("docs", embedding=model, passages=True)
         docs.sync(tmp_path / "book")
-        [before] = docs.scroll(consistency_level="strong")
+        [before] = docs.scroll()
 
         embedded.append(WRONG_KEY)
         heat.write_text("The second boiler")
         with pytest.warns(match="heat.txt is not indexed: its record stays.*401"):
             assert docs.sync(tmp_path / "book").failed.keys() == {"heat.txt"}
-        [kept] = docs.scroll(consistency_level="strong")
+        [kept] = docs.scroll()
         assert before.passages and (kept.version, kept.passages) == (
             before.version,
             before.passages,
