@@ -279,9 +279,13 @@ class UpgradeTest {
                 == 0);
   }
 
-  private static void defaultsWork(Rest rest) {
+  private void defaultsWork(Rest rest) {
     send(rest, "PUT", AT + "next", NEXT_LEVEL);
-    assertThat(levels(rest)).as("after the first use").contains(FeatureLevels.DOCUMENTS);
+    // Beside a release with late vectors, the check after the first process has used those.
+    boolean isRaised = release.hasLateVectors() && upgraded.size() > 1;
+    assertThat(levels(rest))
+        .as("after the first use")
+        .contains(isRaised ? FeatureLevels.LATE_VECTORS : FeatureLevels.DOCUMENTS);
     assertThat(send(rest, "PUT", AT + "after", WORDS).path("text_revision").asInt()).isEqualTo(2);
     String record = "{\"vectors\":[{\"id\":\"a\",\"metadata\":{\"text\":\"HTTPError\"}}]}";
     send(rest, "POST", AT + "next/vectors", record);
