@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class Threads {
   private static final int EXIT_FATAL = 70;
   private static final long IDLE_SECONDS = 60;
+  private static final boolean LOSES_WAKE_UPS = losesWakeUps(Runtime.version());
 
   /** The name of {@link #failures} as a metric, in every process. */
   public static final String METRIC = "vecraft_process_background_failures_total";
@@ -159,7 +160,18 @@ public final class Threads {
   }
 
   static Thread.Builder virtual(String name) {
-    return Thread.ofVirtual().name(name).uncaughtExceptionHandler(Threads::uncaught);
+    return LOSES_WAKE_UPS
+        ? platform(name)
+        : Thread.ofVirtual().name(name).uncaughtExceptionHandler(Threads::uncaught);
+  }
+
+  /**
+   * In these releases, a virtual thread can stay parked for good when a timer of its previous wait
+   * fires late (JDK-8369227), as on a busy machine. Platform threads then take their place.
+   */
+  static boolean losesWakeUps(Runtime.Version java) {
+    return (java.feature() == 25 && java.update() < 3)
+        || (java.feature() == 26 && java.update() < 1);
   }
 
   static Thread.Builder platform(String name) {

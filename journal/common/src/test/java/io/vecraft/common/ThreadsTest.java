@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,5 +115,15 @@ class ThreadsTest {
     assertThat(process.inputReader().readAllAsString())
         .contains("fatal: upkeep cannot be repeated: " + FAULT);
     assertThat(process.waitFor()).isEqualTo(70);
+  }
+
+  @Test
+  void virtualThreadsAreUsedUnlessTheJdkLosesTheirWakeUps() throws InterruptedException {
+    assertThat(Stream.of("25", "25.0.2", "25.0.3", "25.0.10", "26", "26.0.1", "27"))
+        .filteredOn(version -> Threads.losesWakeUps(Runtime.Version.parse(version)))
+        .containsExactly("25", "25.0.2", "26");
+    Thread thread = Threads.start("any", () -> {});
+    thread.join();
+    assertThat(thread.isVirtual()).isNotEqualTo(Threads.losesWakeUps(Runtime.version()));
   }
 }
