@@ -82,7 +82,11 @@ final class PeerConnections implements AutoCloseable {
       } else if (failing.computeIfAbsent(member, _ -> grace).passed()) {
         LOG.warn("{} is up, but does not answer on its connection; connecting again", member.id());
         failing.remove(member);
-        RatisInternals.reconnect(server, member);
+        try {
+          RatisInternals.reconnect(server, member);
+        } catch (IOException e) {
+          LOG.debug("the connections to {} are closed already", member.id(), e);
+        }
       }
     }
   }

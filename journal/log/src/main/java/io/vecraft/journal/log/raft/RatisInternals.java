@@ -1,13 +1,17 @@
 package io.vecraft.journal.log.raft;
 
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.PeerProxyMap;
 
 /**
  * All that reaches behind the interfaces of Ratis 3.3.0. Each method names the test that fails when
@@ -62,13 +66,18 @@ final class RatisInternals {
   }
 
   /**
-   * Closes the connections to a peer, which takes some seconds. Ratis opens new ones, and resolves
-   * the name again ({@code PeerConnectionsTest}).
+   * Closes the connections to a peer. Ratis opens new ones, and resolves the name again ({@code
+   * PeerConnectionsTest}).
    */
-  static void reconnect(RaftServer server, RaftMember peer) {
-    ((GrpcServicesImpl) server.getServerRpc())
-        .getProxies()
-        .resetProxy(RaftPeerId.valueOf(peer.id()));
+  static void reconnect(RaftServer server, RaftMember peer) throws IOException {
+    PeerProxyMap<?> proxies = ((GrpcServicesImpl) server.getServerRpc()).getProxies();
+    RaftPeerId id = RaftPeerId.valueOf(peer.id());
+    Object old = proxies.getProxy(id);
+    // Ratis would first wait three seconds for the calls on each, which never end.
+    for (String channel : List.of("channel", "hbChannel")) {
+      ((ManagedChannel) field(old, channel)).shutdownNow();
+    }
+    proxies.resetProxy(id);
   }
 
   private static Object field(Object of, String name) {
