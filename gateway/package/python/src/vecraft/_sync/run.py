@@ -228,7 +228,7 @@ class Run:
                 del self.pending[path]
                 self.result.failed[path] = f"its record stays, because the model fails: {failure}"
 
-    def steps(self, waits: bool) -> Iterator[tuple[str, str | None]]:
+    def steps(self, waits: bool = False) -> Iterator[tuple[str, str | None]]:
         """Each pending path once it is done: "added", "changed", or None if it is not written.
 
         A run that ``waits`` for its vectors replaces no record while the model fails.
