@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.request;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.json;
 import static io.vecraft.coordinator.write.WritesFixture.record;
@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.request.Ack;

@@ -1,7 +1,7 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
-import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.strong;
 import static io.vecraft.coordinator.write.WritesFixture.assertRefused;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.record;
@@ -11,6 +11,8 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.QueryWiring;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.append.RequestIdGuard;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;

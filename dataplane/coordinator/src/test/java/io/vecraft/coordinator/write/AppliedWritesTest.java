@@ -4,6 +4,7 @@ import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.request.Ack;

@@ -1,12 +1,13 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.admin.CollectionAdmin.Alteration;
 import io.vecraft.coordinator.admin.CollectionAdmin.Created;
 import io.vecraft.coordinator.append.LevelRaiser;

@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.request;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.json;
 import static io.vecraft.coordinator.write.WritesFixture.record;

@@ -1,13 +1,14 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
-import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.strong;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.json;
 import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.expiry.ExpirySweeper;
 import io.vecraft.coordinator.read.CountRequestSpec;

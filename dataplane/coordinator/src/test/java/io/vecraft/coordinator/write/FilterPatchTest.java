@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.request;
 import static io.vecraft.coordinator.write.WritesFixture.assertRefused;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.json;
@@ -8,7 +8,9 @@ import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.append.RequestIdGuard;
+import io.vecraft.coordinator.read.QueryModel;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.request.Ack;
 import io.vecraft.coordinator.request.Condition;

@@ -1,7 +1,7 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
-import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.PlainSearches;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.request.Ack;

@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.request;
 import static io.vecraft.coordinator.write.WritesFixture.assertRefused;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
 import static io.vecraft.coordinator.write.WritesFixture.json;
@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.lineage.RequestRecords;
 import io.vecraft.coordinator.read.GetRequestSpec;

@@ -1,6 +1,6 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,7 @@ import com.google.protobuf.TextFormat;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.admin.CollectionAdmin.Alteration;
 import io.vecraft.coordinator.admin.Creation;
 import io.vecraft.coordinator.admin.DefinitionDigest;

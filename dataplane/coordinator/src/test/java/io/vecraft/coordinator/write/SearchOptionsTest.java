@@ -1,13 +1,14 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
-import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.strong;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.coordinator.PlainSearches;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.request.Ack;

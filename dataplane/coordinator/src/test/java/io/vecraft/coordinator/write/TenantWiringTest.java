@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.coordinator.PlainSearches;
+import io.vecraft.coordinator.QueryWiring;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.append.RequestIdGuard;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetAnswer;

@@ -1,13 +1,14 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
-import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.GetRequestSpec;

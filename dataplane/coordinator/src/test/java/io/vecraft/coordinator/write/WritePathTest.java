@@ -1,8 +1,8 @@
 package io.vecraft.coordinator.write;
 
-import static io.vecraft.coordinator.write.RealCluster.request;
-import static io.vecraft.coordinator.write.RealCluster.soon;
-import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.RealCluster.request;
+import static io.vecraft.coordinator.RealCluster.soon;
+import static io.vecraft.coordinator.RealCluster.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +11,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.PlainSearches;
+import io.vecraft.coordinator.RealCluster;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.append.RequestIdGuard;
 import io.vecraft.coordinator.lineage.JournalLineage;

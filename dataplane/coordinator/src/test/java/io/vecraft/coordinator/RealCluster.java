@@ -1,8 +1,6 @@
-package io.vecraft.coordinator.write;
+package io.vecraft.coordinator;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.coordinator.ClusterAccess;
-import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.admin.JournalCollectionAdmin;
 import io.vecraft.coordinator.append.NodeLevels;
@@ -14,6 +12,8 @@ import io.vecraft.coordinator.read.QueryConfig;
 import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.request.WriteContext;
+import io.vecraft.coordinator.write.JournalWritePath;
+import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -42,36 +42,36 @@ import java.util.function.UnaryOperator;
 /**
  * Everything but the edge, on real files: journal, clock, catalog, storage nodes, query, writes.
  */
-final class RealCluster implements AutoCloseable {
+public final class RealCluster implements AutoCloseable {
   /** Versions that a record may have in its time-travel window. */
-  static final int VERSIONS_MAX = 1_000;
+  public static final int VERSIONS_MAX = 1_000;
 
-  final JournalServer journal;
-  final SamplingClock clock;
-  final List<StorageNode> nodes = new ArrayList<>();
-  final ClusterAccess access;
-  final QueryCoordinator query;
-  final CollectionAdmin admin;
-  final WritePath writes;
-  final Lineage lineage;
-  final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  public final JournalServer journal;
+  public final SamplingClock clock;
+  public final List<StorageNode> nodes = new ArrayList<>();
+  public final ClusterAccess access;
+  public final QueryCoordinator query;
+  public final CollectionAdmin admin;
+  public final WritePath writes;
+  public final Lineage lineage;
+  public final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
   /** What every storage node says that its process uses. */
-  volatile List<ResourceUse> resources = List.of();
+  public volatile List<ResourceUse> resources = List.of();
 
   /** The same for single nodes, by name. */
-  final Map<String, List<ResourceUse>> resourcesOf = new ConcurrentHashMap<>();
+  public final Map<String, List<ResourceUse>> resourcesOf = new ConcurrentHashMap<>();
 
   /** The feature levels of the processes that the gateway knows. */
-  volatile NodeLevels levels = NodeLevels.ONE_PROCESS;
+  public volatile NodeLevels levels = NodeLevels.ONE_PROCESS;
 
   /** How far the clock of the journal is ahead of the gateway's. */
-  volatile long aheadMs;
+  public volatile long aheadMs;
 
   private final FileClockBound bound;
   private final SqliteMetaStore meta;
 
-  RealCluster(Path directory, int replicas) {
+  public RealCluster(Path directory, int replicas) {
     this(directory, replicas, node -> ReplayGate.OPEN, api -> api);
   }
 
@@ -79,7 +79,7 @@ final class RealCluster implements AutoCloseable {
    * @param gates holds replicas back, by number of the node
    * @param edge between the gateway's side and the journal
    */
-  RealCluster(
+  public RealCluster(
       Path directory,
       int replicas,
       Function<Integer, ReplayGate> gates,
@@ -134,24 +134,24 @@ final class RealCluster implements AutoCloseable {
   }
 
   /** Waits for the replicas on every node, because a creation is answered before they are open. */
-  void awaitReplicas() {
+  public void awaitReplicas() {
     long stamp = access.catalogs().refresh().stamp();
     nodes.forEach(node -> node.awaitCatalog(stamp, soon()));
   }
 
-  static Deadline soon() {
+  public static Deadline soon() {
     return Deadline.afterMillis(60_000);
   }
 
-  static WriteContext request(String id) {
+  public static WriteContext request(String id) {
     return request(id, 0);
   }
 
-  static WriteContext request(String id, long session) {
+  public static WriteContext request(String id, long session) {
     return new WriteContext(id, "tester", "", session, soon());
   }
 
-  static ReadOptions strong() {
+  public static ReadOptions strong() {
     return ReadOptions.of(ConsistencyLevel.STRONG, soon());
   }
 

@@ -1,4 +1,4 @@
-package io.vecraft.coordinator.write;
+package io.vecraft.coordinator;
 
 import com.google.common.reflect.Reflection;
 import io.grpc.BindableService;
@@ -7,7 +7,6 @@ import io.grpc.ServerServiceDefinition;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
-import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.QueryConfig;
 import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.QueryProcessor;
@@ -37,17 +36,17 @@ import java.util.function.BiConsumer;
 import org.awaitility.Awaitility;
 
 /** Further ways to query the nodes of a {@link RealCluster}, none with a result cache. */
-final class QueryWiring implements AutoCloseable {
+public final class QueryWiring implements AutoCloseable {
   private final RealCluster cluster;
   private final InternalChannels channels = new InternalChannels(Optional.empty());
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-  QueryWiring(RealCluster cluster) {
+  public QueryWiring(RealCluster cluster) {
     this.cluster = cluster;
   }
 
   /** A coordinator that knows only these nodes. */
-  QueryProcessor over(List<? extends StorageNodeView> nodes) {
+  public QueryProcessor over(List<? extends StorageNodeView> nodes) {
     var access =
         new ClusterAccess(cluster.journal, cluster.clock, cluster.access.catalogs(), () -> nodes);
     var coordinator = new QueryCoordinator(new QueryConfig(0, Duration.ofMinutes(1), 1), access);
@@ -56,7 +55,7 @@ final class QueryWiring implements AutoCloseable {
   }
 
   /** The node behind a socket, without the methods of those names. */
-  StorageNodeView remote(StorageNodeView node, String... lacking) {
+  public StorageNodeView remote(StorageNodeView node, String... lacking) {
     var service = new GrpcStorageService(node, StorageRpcSettings.defaults());
     Channel channel = serve(service, lacking);
     open.push(service);
@@ -72,7 +71,7 @@ final class QueryWiring implements AutoCloseable {
   }
 
   /** The processor behind a socket, without the methods of those names. */
-  QueryProcessor remote(QueryProcessor processor, String... lacking) {
+  public QueryProcessor remote(QueryProcessor processor, String... lacking) {
     List<Channel> processes = List.of(serve(new GrpcQueryService(processor), lacking));
     var remote =
         new RemoteQueryProcessor(
@@ -96,7 +95,7 @@ final class QueryWiring implements AutoCloseable {
   }
 
   /** The node, whose replicas show each round to the observer first. It may throw. */
-  static StorageNodeView observed(
+  public static StorageNodeView observed(
       StorageNodeView node, BiConsumer<ShardReader, ShardTasks> observer) {
     Map<ShardId, ShardReader> readers = new HashMap<>();
     node.readers().forEach(reader -> readers.put(reader.shard(), observed(reader, observer)));

@@ -1,4 +1,4 @@
-package io.vecraft.coordinator.write;
+package io.vecraft.coordinator.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

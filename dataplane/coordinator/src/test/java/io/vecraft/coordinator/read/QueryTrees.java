@@ -1,4 +1,4 @@
-package io.vecraft.coordinator.write;
+package io.vecraft.coordinator.read;
 
 import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.journal.NamedVector;
