@@ -3,13 +3,30 @@ package io.vecraft.common;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A moment on the monotonic clock by which an answer is due.
  *
  * @param nanos value of {@link System#nanoTime()} at the deadline
+ * @param abandoned whether the caller has gone, so that the deadline has passed early
  */
-public record Deadline(long nanos) {
+public record Deadline(long nanos, BooleanSupplier abandoned) {
+  private static final BooleanSupplier NEVER = () -> false;
+
+  public Deadline(long nanos) {
+    this(nanos, NEVER);
+  }
+
+  /** The error of work whose caller has gone. */
+  public static VecraftException abandonment() {
+    return new VecraftException(ErrorCode.DEADLINE_EXCEEDED, "the caller has gone");
+  }
+
+  /** Another moment for the same caller. */
+  public Deadline at(long otherNanos) {
+    return new Deadline(otherNanos, abandoned);
+  }
 
   /** The deadline that many milliseconds from now. */
   public static Deadline afterMillis(long ms) {
@@ -18,7 +35,7 @@ public record Deadline(long nanos) {
 
   /** Nanoseconds left, negative once passed. */
   public long remainingNanos() {
-    return nanos - System.nanoTime();
+    return abandoned.getAsBoolean() ? -1 : nanos - System.nanoTime();
   }
 
   public boolean passed() {

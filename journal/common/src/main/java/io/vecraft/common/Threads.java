@@ -1,6 +1,7 @@
 package io.vecraft.common;
 
 import io.vecraft.common.error.VecraftException;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,9 +10,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,14 @@ import org.slf4j.LoggerFactory;
 public final class Threads {
   private static final int EXIT_FATAL = 70;
   private static final long IDLE_SECONDS = 60;
+
+  /** One each for a heavy request, a long one and everything else. */
+  private static final int CARRIERS_PER_CORE = 3;
+
+  /** The scheduler refuses more. */
+  private static final int CARRIERS_MAX = 256;
+
+  private static final AtomicBoolean ADDED_CARRIERS = new AtomicBoolean();
   private static final boolean LOSES_WAKE_UPS = losesWakeUps(Runtime.version());
 
   /** The name of {@link #failures} as a metric, in every process. */
@@ -105,6 +116,11 @@ public final class Threads {
 
   /** Does something later on a library's executor, and reports what it throws. */
   public static void after(long ms, ScheduledExecutorService executor, Runnable work) {
+    var unused = cancellable(ms, executor, work);
+  }
+
+  /** The same; returns what cancels it. */
+  public static Runnable cancellable(long ms, ScheduledExecutorService executor, Runnable work) {
     Runnable reported =
         () -> {
           try {
@@ -113,7 +129,8 @@ public final class Threads {
             failed("a timer", e);
           }
         };
-    var unused = executor.schedule(reported, ms, TimeUnit.MILLISECONDS);
+    var timer = executor.schedule(reported, ms, TimeUnit.MILLISECONDS);
+    return () -> timer.cancel(false);
   }
 
   /** Reports the failure of work for which nobody waits. */
@@ -156,6 +173,19 @@ public final class Threads {
       log().error("fatal: {}: {}; the process ends", what, cause.getMessage(), cause);
     } finally {
       Runtime.getRuntime().halt(EXIT_FATAL);
+    }
+  }
+
+  /**
+   * A virtual thread that computes keeps its carrier. With spare carriers, the operating system
+   * interrupts heavy requests for small ones and for replication. Idempotent.
+   */
+  public static void addCarriers() {
+    if (!ADDED_CARRIERS.getAndSet(true)) {
+      var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+      int carriers = scheduler.getParallelism();
+      scheduler.setParallelism(
+          Math.max(carriers, Math.min(CARRIERS_PER_CORE * carriers, CARRIERS_MAX)));
     }
   }
 

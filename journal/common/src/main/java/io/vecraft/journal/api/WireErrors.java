@@ -58,6 +58,10 @@ public final class WireErrors {
    */
   public static VecraftException ofRead(StatusRuntimeException failure, String peer) {
     Status status = failure.getStatus();
+    // This process has ended the call itself.
+    if (status.getCause() instanceof VecraftException own) {
+      return own;
+    }
     return fromGrpc(failure)
         .or(() -> tooLarge(status, peer))
         .orElseGet(() ->

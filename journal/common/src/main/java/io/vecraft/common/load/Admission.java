@@ -1,0 +1,168 @@
+package io.vecraft.common.load;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Decides which requests a gateway, a query processor or a storage node works on. Safe for
+ * concurrent use.
+ *
+ * <ol>
+ *   <li>Each request has a {@link Claim}, with which it reserves {@link RequestMemory} before use.
+ *   <li>Before it computes, it takes a turn in the {@link Lane} of its weight. The weight follows
+ *       from its form, and from what recent requests of its kind have taken.
+ *   <li>What lacks memory, or would wait too long, is refused with {@code back_pressure}.
+ * </ol>
+ *
+ * <p>Probes, small writes and replication take no turn.
+ */
+public final class Admission {
+  /** What a process holds without any request. */
+  private static final long BASE_BYTES = 64 << 20;
+
+  /** Of the heap beyond that. The rest is for caches, background work and the collector. */
+  private static final int HEAP_PERCENT = 40;
+
+  /** A request that would fill more of the heap might end the process. */
+  private static final int FULL_PERCENT = 85;
+
+  private static final long LIGHT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long LIGHT_BYTES = 2 << 20;
+  private static final long HEAVY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int LIGHT_PLACES_PER_CORE = 4;
+  private static final int KINDS = 1_000;
+
+  /** A request waits for at most one of so many parts of the budget before it begins. */
+  private static final int AHEAD_PARTS = 4;
+
+  /** Why a request was refused. */
+  public enum Reason {
+    MEMORY,
+    WAITING
+  }
+
+  /** What requests of one kind take. One outlier changes the time by a factor of two at most. */
+  private record Usual(long nanos, long bytes) {
+    Usual after(Usual sample) {
+      return new Usual(
+          Math.clamp(sample.nanos, nanos / 2, 2 * nanos + 1), Math.max(sample.bytes, bytes / 2));
+    }
+
+    Cost.Weight weight() {
+      if (nanos >= HEAVY_NANOS) {
+        return Cost.Weight.LONG;
+      }
+      return nanos >= LIGHT_NANOS || bytes >= LIGHT_BYTES ? Cost.Weight.HEAVY : Cost.Weight.LIGHT;
+    }
+  }
+
+  private final RequestMemory memory;
+  private final Map<Cost.Weight, Lane> lanes = new EnumMap<>(Cost.Weight.class);
+  private final Map<Reason, LongAdder> refusals = new EnumMap<>(Reason.class);
+  private final Cache<Object, Usual> kinds = CacheBuilder.newBuilder().maximumSize(KINDS).build();
+
+  Admission(RequestMemory memory, int cores) {
+    this.memory = memory;
+    lanes.put(Cost.Weight.LIGHT, new Lane(LIGHT_PLACES_PER_CORE * cores));
+    lanes.put(Cost.Weight.HEAVY, new Lane(cores));
+    lanes.put(Cost.Weight.LONG, new Lane(cores));
+    for (Reason reason : Reason.values()) {
+      refusals.put(reason, new LongAdder());
+    }
+  }
+
+  public static Admission ofProcess() {
+    Runtime runtime = Runtime.getRuntime();
+    long heap = runtime.maxMemory();
+    long shared = Math.max(heap - BASE_BYTES, heap / 2) / 100 * HEAP_PERCENT;
+    return new Admission(
+        new RequestMemory(shared, Admission::heapHasRoom), runtime.availableProcessors());
+  }
+
+  /**
+   * Only a collection shows what is in use, so one is made before a request is refused for good.
+   */
+  private static boolean heapHasRoom(long bytes) {
+    Runtime runtime = Runtime.getRuntime();
+    long most = runtime.maxMemory() / 100 * FULL_PERCENT - bytes;
+    if (most > 0 && runtime.totalMemory() - runtime.freeMemory() > most) {
+      System.gc();
+    }
+    return runtime.totalMemory() - runtime.freeMemory() <= most;
+  }
+
+  /** The claim of a request that has arrived. It holds nothing yet. */
+  public Claim open() {
+    return new Claim(this);
+  }
+
+  public RequestMemory memory() {
+    return memory;
+  }
+
+  /** The requests that wait for a turn. */
+  public int waiting() {
+    return lanes.values().stream().mapToInt(Lane::waiting).sum();
+  }
+
+  public long refusals(Reason reason) {
+    return Objects.requireNonNull(refusals.get(reason)).sum();
+  }
+
+  /** The turn that a request of this cost needs; it has not entered its lane yet. */
+  Turn turn(Claim claim, Cost cost) {
+    Usual usual = cost.isKnown() ? null : kinds.getIfPresent(cost.kind());
+    if (usual == null) {
+      return new Turn(claim, cost, cost.least(), 0);
+    }
+    Cost.Weight weight = usual.weight().compareTo(cost.least()) > 0 ? usual.weight() : cost.least();
+    // A light request that waited for memory would hold up the small ones behind it.
+    long ahead =
+        weight == Cost.Weight.LIGHT ? 0 : Math.min(usual.bytes, memory.limit() / AHEAD_PARTS);
+    return new Turn(claim, cost, weight, ahead);
+  }
+
+  /** Blocks until the turn has come, or refuses the request. */
+  void enter(Turn turn, Deadline deadline) {
+    if (turn.weight() != Cost.Weight.LIGHT) {
+      Threads.addCarriers();
+    }
+    if (!lane(turn).enter(turn, deadline)) {
+      deadline.check("waiting for other requests");
+      throw refused(
+              Reason.WAITING,
+              "the server is overloaded, and the request would wait too long behind others")
+          .withPause(turn.retryMs());
+    }
+  }
+
+  /**
+   * Ends a turn.
+   *
+   * @param bytes the most that its request has used; negative if the turn says nothing about that
+   */
+  void leave(Turn turn, long bytes) {
+    lane(turn).leave(turn);
+    if (bytes >= 0 && !turn.cost().isKnown()) {
+      kinds.asMap().merge(turn.cost().kind(), new Usual(turn.nanos(), bytes), Usual::after);
+    }
+  }
+
+  private Lane lane(Turn turn) {
+    return Objects.requireNonNull(lanes.get(turn.weight()));
+  }
+
+  VecraftException refused(Reason reason, String why) {
+    Objects.requireNonNull(refusals.get(reason)).increment();
+    return new VecraftException(ErrorCode.BACK_PRESSURE, why + "; try again later");
+  }
+}

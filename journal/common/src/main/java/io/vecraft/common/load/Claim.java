@@ -1,0 +1,249 @@
+package io.vecraft.common.load;
+
+import io.grpc.Context;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one request holds of its process: memory, and perhaps a turn. The server that carries the
+ * request uses this class; the code that works for it uses {@link CurrentRequest}.
+ *
+ * <p>The memory is released when the request has {@linkplain #end ended} for its client and no
+ * thread {@linkplain #work works} for it any more. Safe for concurrent use.
+ */
+public final class Claim {
+  /** A large grant grows by at least so much, so that most reservations take no lock. */
+  private static final long STEP_BYTES = 64 << 10;
+
+  private final Admission admission;
+  private final RequestMemory memory;
+  private final RequestMemory.Grant grant = new RequestMemory.Grant();
+  private final AtomicLong used = new AtomicLong();
+  private volatile long mostUsed;
+  private volatile boolean committed;
+  private volatile boolean answered;
+  private volatile boolean abandoned;
+  private volatile @Nullable Thread worker;
+  private volatile @Nullable Turn turn;
+
+  // Guarded by this.
+  private Context.@Nullable CancellableContext calls;
+  private boolean ended;
+  private boolean working;
+
+  Claim(Admission admission) {
+    this.admission = admission;
+    this.memory = admission.memory();
+  }
+
+  /** Names whose request it is, before it reserves anything; empty if that is unknown. */
+  public void countTo(String customer) {
+    grant.customer(customer);
+  }
+
+  String customer() {
+    return grant.customer();
+  }
+
+  /**
+   * Marks a request that may change something, or a probe. It continues without its caller, and its
+   * answer is not refused, because {@code back_pressure} promises that nothing was applied.
+   */
+  public void commit() {
+    committed = true;
+  }
+
+  boolean isCommitted() {
+    return committed;
+  }
+
+  /** Whether it is a read whose caller has gone. */
+  public boolean isAbandoned() {
+    return abandoned;
+  }
+
+  /** A deadline that also passes when the request is abandoned. */
+  public Deadline deadline(long ms) {
+    return new Deadline(Deadline.afterMillis(ms).nanos(), this::isAbandoned);
+  }
+
+  /**
+   * Reserves memory that is about to be used.
+   *
+   * @throws VecraftException {@code back_pressure}; {@code limit_exceeded} if the process could
+   *     never provide it
+   */
+  public void reserve(long bytes) {
+    long total = used.addAndGet(bytes);
+    try {
+      if (total > grant.bytes()) {
+        expect(total < STEP_BYTES ? total : total + STEP_BYTES);
+      }
+      if (!memory.isPossible(total, bytes)) {
+        throw new VecraftException(
+            ErrorCode.LIMIT_EXCEEDED,
+            "the request needs more than %d MiB of memory, which the server lacks; send or ask for fewer records at a time"
+                .formatted(total >> 20));
+      }
+    } catch (VecraftException e) {
+      used.addAndGet(-bytes);
+      throw e;
+    }
+    if (total > mostUsed) {
+      mostUsed = total;
+    }
+  }
+
+  /** As {@link #reserve}, for an estimate of all that the request will use. */
+  public void expect(long total) {
+    boolean granted =
+        isWorker() ? memory.raise(grant, total, this::isAbandoned) : memory.tryRaise(grant, total);
+    if (!granted) {
+      throw admission.refused(
+          Admission.Reason.MEMORY,
+          "the requests in progress use the %d MiB of memory that the server has for them"
+              .formatted(memory.limit() >> 20));
+    }
+  }
+
+  boolean tryExpect(long total) {
+    return total <= grant.bytes() || memory.tryRaise(grant, total);
+  }
+
+  /** Counts memory that cannot be refused. */
+  void take(long bytes) {
+    long total = used.addAndGet(bytes);
+    if (total > grant.bytes()) {
+      memory.force(grant, total);
+    }
+  }
+
+  /** The bytes stay reserved for further steps of the request. */
+  void reuse(long bytes) {
+    used.addAndGet(-bytes);
+  }
+
+  /** The bytes that are reserved for what the request uses now. */
+  public long used() {
+    return used.get();
+  }
+
+  /** From now on the request holds so many bytes; more than before are reserved. */
+  void keep(long bytes) {
+    if (bytes > used.get()) {
+      reserve(bytes - used.get());
+    } else if (bytes < grant.bytes()) {
+      used.set(bytes);
+      memory.force(grant, bytes);
+    }
+  }
+
+  /** The answer exists, and holds so many bytes until it is sent. All else is released. */
+  public void answered(long bytes) {
+    answered = true;
+    used.set(bytes);
+    memory.force(grant, bytes);
+  }
+
+  /** Runs a step of the request as the {@link CurrentRequest}. */
+  public <T> T during(Supplier<T> step) {
+    return CurrentRequest.with(this, step);
+  }
+
+  /**
+   * Runs the work of the request on a thread that may wait for memory and for a turn. If the
+   * calling thread is that one already, it stays there.
+   */
+  public void work(Executor threads, Runnable work) {
+    if (isWorker()) {
+      work.run();
+      return;
+    }
+    synchronized (this) {
+      assert !working : "two threads work for one request";
+      working = true;
+    }
+    threads.execute(() -> {
+      worker = Thread.currentThread();
+      try {
+        work.run();
+      } finally {
+        worker = null;
+        leaveTurn(true);
+        synchronized (this) {
+          working = false;
+          releaseIfOver();
+        }
+      }
+    });
+  }
+
+  private boolean isWorker() {
+    return Thread.currentThread().equals(worker);
+  }
+
+  /** Waits for a turn, unless the request has one of that weight or this thread must not wait. */
+  public void takeTurn(Cost cost, Deadline deadline) {
+    if (!isWorker()) {
+      return;
+    }
+    Turn held = turn;
+    Turn wanted = admission.turn(this, cost);
+    if (held == null || held.weight().compareTo(wanted.weight()) < 0) {
+      leaveTurn(false);
+      admission.enter(wanted, deadline);
+      turn = wanted;
+    }
+  }
+
+  @Nullable Turn turn() {
+    return turn;
+  }
+
+  private void leaveTurn(boolean isSample) {
+    Turn held = turn;
+    if (held != null) {
+      turn = null;
+      admission.leave(held, isSample ? mostUsed : -1);
+    }
+  }
+
+  /** The last byte of the answer is sent, or the client has gone. Idempotent. */
+  public void end() {
+    Context.CancellableContext open;
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      abandoned = !committed && !answered;
+      open = abandoned ? calls : null;
+      releaseIfOver();
+    }
+    if (open != null) {
+      open.cancel(Deadline.abandonment());
+    }
+  }
+
+  /** A context that is cancelled, with {@link Deadline#abandonment}, when the caller has gone. */
+  synchronized Context calls() {
+    if (calls == null) {
+      calls = Context.ROOT.withCancellation();
+      if (abandoned) {
+        calls.cancel(Deadline.abandonment());
+      }
+    }
+    return calls;
+  }
+
+  private void releaseIfOver() {
+    if (ended && !working) {
+      memory.close(grant);
+    }
+  }
+}
