@@ -50,6 +50,8 @@ public final class ServedRecords {
       }
       served.setVector(Embedding.firstVector(served.getEmbeddings(0)));
     }
+    NamedVectors.find(record.getVectorsList(), Embedding.OUTLIVED_TEXT.getName())
+        .ifPresent(served::addEmbeddings);
     return served.build();
   }
 

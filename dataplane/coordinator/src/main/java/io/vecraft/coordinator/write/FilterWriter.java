@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
+import io.vecraft.common.load.Cost;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.MissingFields;
@@ -141,6 +143,9 @@ final class FilterWriter {
 
   /** Writes as the present step of {@code parts}. */
   Done write(Request request, Parts parts) {
+    CurrentRequest.takeTurn(
+        Cost.of(Cost.Weight.LIGHT, "write by filter", request.name()),
+        request.context().deadline());
     boolean wrote = false;
     for (int attempt = 1; ; attempt++) {
       var written = new ArrayList<Written>();
@@ -331,7 +336,7 @@ final class FilterWriter {
         int head = headOf(pending.getFirst());
         Set<Integer> shards = Set.of(head);
         List<RecordView> records = pending.stream().filter(r -> headOf(r) == head).toList();
-        List<Operation> chunk = operationsOf(records);
+        List<Operation> chunk = CurrentRequest.temporarily(() -> operationsOf(records));
         if (request.patch().isPresent()) {
           versions.checkMatches(context, chunk);
         }

@@ -151,9 +151,9 @@ public final class JournalWritePath implements WritePath {
   }
 
   @Override
-  public boolean takesPending(WriteContext context) {
+  public boolean takes(WriteContext context, FeatureLevels.Need need) {
     try {
-      levels.require(context, FeatureLevels.PENDING);
+      levels.require(context, need);
       return true;
     } catch (VecraftException e) {
       if (e.code() != ErrorCode.CONFLICT) {

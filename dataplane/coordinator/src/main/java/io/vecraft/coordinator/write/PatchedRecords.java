@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import com.google.common.collect.Lists;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
@@ -37,7 +38,7 @@ final class PatchedRecords {
     for (List<String> slice : Lists.partition(ids, SLICE)) {
       List<RecordView> records;
       try {
-        records = reader.get(slice, asOf, include);
+        records = CurrentRequest.temporarily(() -> reader.get(slice, asOf, include));
       } catch (VecraftException e) {
         if (e.code() != ErrorCode.LIMIT_EXCEEDED || slice.size() == 1) {
           throw e;

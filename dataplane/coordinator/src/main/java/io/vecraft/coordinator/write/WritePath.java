@@ -11,6 +11,7 @@ import io.vecraft.coordinator.request.WriteAnswer;
 import io.vecraft.coordinator.request.WriteContext;
 import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.FeatureLevels;
 import java.util.List;
 
 /**
@@ -55,8 +56,8 @@ public interface WritePath {
    */
   WriteAnswer transaction(WriteContext context, List<TransactionOperation> operations, Ack ack);
 
-  /** Whether all processes of the cluster know records that wait for their vectors. */
-  default boolean takesPending(WriteContext context) {
+  /** Whether all processes of the cluster know a feature; if so, its level is raised. */
+  default boolean takes(WriteContext context, FeatureLevels.Need need) {
     return false;
   }
 }

@@ -194,7 +194,9 @@ final class WriteValidation {
         throw new VecraftException(
             ErrorCode.INVALID_ARGUMENT, "the vector appears more than once in the record", path);
       }
-      if (Embedding.namesColumn(name) || (columns && name.isEmpty())) {
+      if (Embedding.namesMark(name)) {
+        checked.add(vector);
+      } else if (Embedding.namesColumn(name) || (columns && name.isEmpty())) {
         VectorChecks.checkEmbedded(vector, definition, field + ".vector");
         checked.add(vector);
       } else if (VectorKind.of(vector).isPresent()) {

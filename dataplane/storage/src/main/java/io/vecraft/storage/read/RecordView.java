@@ -19,7 +19,8 @@ import java.util.List;
  * @param vectors the named vectors in the order of their names; empty when not included. From a
  *     shard they include the columns of embeddings
  * @param embeddings from a coordinator, in a collection with columns: one entry for each of {@link
- *     Embedding#all}, which may have no value
+ *     Embedding#all}, which may have no value. In any collection they may end with {@link
+ *     Embedding#OUTLIVED_TEXT}
  */
 public record RecordView(
     String id,
@@ -28,6 +29,9 @@ public record RecordView(
     float[] vector,
     List<NamedVector> vectors,
     List<NamedVector> embeddings) {
+  /** What a record takes on the heap without its contents. */
+  private static final int OWN_BYTES = 128;
+
   /** The order of a scroll: by the UTF-8 bytes of the id. */
   public static final Comparator<RecordView> BY_ID =
       Comparator.comparing(r -> r.id().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
@@ -41,6 +45,11 @@ public record RecordView(
   /** A record without named vectors. */
   public RecordView(String id, long version, byte[] metadata, float[] vector) {
     this(id, version, metadata, vector, List.of());
+  }
+
+  /** About what it takes on the heap. */
+  public long heapBytes() {
+    return OWN_BYTES + id.length() + metadata.length + vectorBytes();
   }
 
   /** About the bytes of all its vectors. */
@@ -57,6 +66,11 @@ public record RecordView(
     return !embeddings.isEmpty() && Embedding.isOfText(embeddings.getFirst())
         ? embeddings.getFirst().getPassagesList()
         : List.of();
+  }
+
+  /** Whether its vector was made of a text that it no longer has. */
+  public boolean hasOutlivedItsText() {
+    return !embeddings.isEmpty() && Embedding.namesMark(embeddings.getLast().getName());
   }
 
   /** Whether it waits for the vectors of its text in the serving embedding. */

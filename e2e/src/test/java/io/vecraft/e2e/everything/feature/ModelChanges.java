@@ -77,6 +77,7 @@ public final class ModelChanges implements Feature {
                   Clock.WINDOW.toSeconds(), nextModel()));
       upsert(
           database.api(), IntStream.range(0, IDS).mapToObj(n -> "r" + n).toList(), new Random(1));
+      StrippedTexts.create(database.api());
     }
   }
 
@@ -105,6 +106,7 @@ public final class ModelChanges implements Feature {
       locks.get(id).unlock();
     }
     search(client.database().api(), client.dice().one(List.of("eventual", "strong")), false);
+    StrippedTexts.change(client.database().api(), client.dice());
   }
 
   private void write(Api api, String id, Random random) {
@@ -246,9 +248,11 @@ public final class ModelChanges implements Feature {
   public void finish(Client client) {
     checkAll(client.database().api());
     client.database().api().ok("DELETE", PATH, "");
+    StrippedTexts.drop(client.database().api());
   }
 
   private void checkAll(Api api) {
+    StrippedTexts.check(api);
     assertThat(search(api, "strong", false)).isEqualTo(present);
     assertThat(search(api, "strong", api.get(PATH).ok().has("standby"))).isEqualTo(present);
     api.await(

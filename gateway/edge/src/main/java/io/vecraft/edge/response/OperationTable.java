@@ -136,6 +136,7 @@ final class OperationTable {
             ? o.getPatch().getVectorsList()
             : NamedVectors.listed(o.getUpsert().getNamedVectorsList()))
         .stream()
+            .filter(value -> !Embedding.namesMark(value.getName()))
             .map(value -> Embedding.namesColumn(value.getName()) ? "" : value.getName())
             .distinct()
             .toList();

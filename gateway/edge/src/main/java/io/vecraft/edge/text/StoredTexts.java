@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.QueryProcessor;
@@ -68,7 +69,7 @@ public final class StoredTexts {
     for (List<String> some : Lists.partition(ids, IDS_PER_READ)) {
       Collection<RecordView> found = List.of();
       try {
-        found = read(call, collection, some).values();
+        found = CurrentRequest.temporarily(() -> read(call, collection, some)).values();
       } catch (VecraftException e) {
         if (e.code() != ErrorCode.LIMIT_EXCEEDED || some.size() == 1) {
           throw e;

@@ -5,6 +5,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.OtherEmbedding;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.Read;
@@ -208,6 +209,8 @@ public final class TextEmbedder {
       Purpose purpose,
       String field) {
     EmbeddingProvider provider = provider(collection, settings, field);
+    long bytes = (long) texts.size() * provider.dimension() * Float.BYTES;
+    CurrentRequest.reserve(bytes);
     boolean counted = provider.mayWait(purpose);
     boolean kept = counted && purpose == Purpose.DOCUMENT;
     EmbeddingWork work =
@@ -216,6 +219,9 @@ public final class TextEmbedder {
             : new EmbeddingWork(texts.size());
     try (Gate.Place _ = counted ? waiting.enter(call.share(), 1) : null) {
       Embedded made = provider.embed(texts, purpose, work, call.deadline());
+      // The copies are reserved only now, because a slow service would keep that memory from
+      // others.
+      CurrentRequest.reserve(2 * bytes);
       made.warnings().forEach(call.warnings()::add);
       return made;
     } catch (VecraftException e) {

@@ -49,6 +49,7 @@ final class TextPlan {
   private final boolean isFirst;
 
   private final List<Item> unverified = new ArrayList<>();
+  private final List<Integer> outlived = new ArrayList<>();
 
   /** A change, with the text and the values that are stored. */
   private record Item(
@@ -105,14 +106,18 @@ final class TextPlan {
             record.map(serving::valueOf).orElse(none),
             standby.flatMap(other -> record.map(other::valueOf)).orElse(none));
     if (item.served.getPending() || (isFirst && item.old.isPresent())) {
-      decide(item, Origin.TEXT);
+      decide(item, Origin.PASSAGES);
     } else if (Embedding.firstVector(item.served).isEmpty()) {
       decide(item, Origin.NONE);
     } else if (item.old.isEmpty()) {
-      decide(item, Origin.CALLER);
+      decide(item, record.orElseThrow().hasOutlivedItsText() ? Origin.TEXT : Origin.CALLER);
     } else {
-      decide(item, Embedding.isOfText(item.served) ? Origin.TEXT : Origin.UNKNOWN);
+      decide(item, Embedding.isOfText(item.served) ? madeOfText() : Origin.UNKNOWN);
     }
+  }
+
+  private Origin madeOfText() {
+    return serving.embedding().column().getPassages() ? Origin.PASSAGES : Origin.TEXT;
   }
 
   private void decide(Item item, Origin origin) {
@@ -151,6 +156,14 @@ final class TextPlan {
               change,
               origin != Origin.NONE && (item.text().differs() || item.given() == Given.OTHER));
       case REMOVE -> serving.remove(change.position());
+      case MARK -> {
+        outlived.add(change.position());
+        if (serving.embedding().isColumn() || standby.isPresent()) {
+          // The value of a column names a place in the text.
+          serving.put(
+              change.position(), serving.embedding().own(Embedding.firstVector(item.served)));
+        }
+      }
     }
     boolean hasVector = action != Action.REMOVE && (action != Action.KEEP || origin != Origin.NONE);
     standby.ifPresent(other -> follow(other, item, hasVector));
@@ -215,8 +228,13 @@ final class TextPlan {
       unverified.forEach(item -> VectorSample.warnUnchecked(call, item.change, e));
     }
     for (Item item : unverified) {
-      decide(item, ofText.contains(item.pair().id()) ? Origin.TEXT : Origin.CALLER);
+      decide(item, ofText.contains(item.pair().id()) ? madeOfText() : Origin.CALLER);
     }
+  }
+
+  /** The positions of the patches whose vector outlives its text; known after {@link #values}. */
+  List<Integer> outlived() {
+    return outlived;
   }
 
   /**

@@ -21,6 +21,7 @@ import io.vecraft.edge.text.TextEmbedder;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
@@ -173,7 +174,7 @@ final class TextPlanner {
   private boolean mayWait(Call call, CollectionDefinition definition) {
     return definition.getEmbeddingColumn().getPassages()
         && !definition.hasStandby()
-        && writes.takesPending(call.writeContext());
+        && writes.takes(call.writeContext(), FeatureLevels.PENDING);
   }
 
   private static void warnOfPassages(Call call, List<RecordParams> records) {
@@ -270,8 +271,14 @@ final class TextPlanner {
             }
           }
         });
+    ListMultimap<Integer, NamedVector> planned = plan.values();
+    // While a process is too old for the mark, such a vector passes for the caller's own.
+    if (!plan.outlived().isEmpty()
+        && writes.takes(call.writeContext(), FeatureLevels.OUTLIVED_TEXT)) {
+      plan.outlived().forEach(i -> planned.put(i, Embedding.OUTLIVED_TEXT));
+    }
     // A new default vector is written with its whole record, which every feature level can replay.
-    plan.values()
+    planned
         .asMap()
         .forEach((i, values) -> {
           WriteItem.Upsert whole = wholes.get(i);

@@ -6,8 +6,9 @@ import java.util.Optional;
  * What a write does with the vector of a record's text. It is the same for every embedding,
  * wherever its vectors are stored.
  *
- * <p>Invariant: a vector that was made of a text follows that text, and a caller's own vector stays
- * until the caller replaces it.
+ * <p>Invariant: a vector that was made of a text follows that text. It outlives the removal of the
+ * text, unless it is one of passages, and follows the next. A caller's own vector stays until the
+ * caller replaces it.
  */
 final class TextRule {
   static final String VECTOR_MISMATCH = "vector_mismatch";
@@ -19,6 +20,10 @@ final class TextRule {
   enum Origin {
     NONE,
     TEXT,
+    /**
+     * Of a text, without which it means nothing: passages, or a vector that is still to be made.
+     */
+    PASSAGES,
     CALLER,
     UNKNOWN
   }
@@ -59,6 +64,8 @@ final class TextRule {
     EMBED,
     STORE_GIVEN,
     REMOVE,
+    /** Keep it, and note that it was made of a text. */
+    MARK,
     /** Embed the stored text to learn the origin, and decide again. */
     VERIFY
   }
@@ -93,7 +100,7 @@ final class TextRule {
       return Action.STORE_GIVEN;
     }
     return switch (origin) {
-      case TEXT -> text.differs() ? Action.EMBED : Action.KEEP;
+      case TEXT, PASSAGES -> text.differs() ? Action.EMBED : Action.KEEP;
       case UNKNOWN -> text.differs() ? Action.VERIFY : Action.STORE_GIVEN;
       case NONE, CALLER -> Action.STORE_GIVEN;
     };
@@ -107,7 +114,9 @@ final class TextRule {
       case NONE -> text == Text.ADDED ? Action.EMBED : Action.KEEP;
       case CALLER -> Action.KEEP;
       case UNKNOWN -> given == Given.COPY && !text.differs() ? Action.KEEP : Action.VERIFY;
-      case TEXT -> !text.differs() ? Action.KEEP : text.remains() ? Action.EMBED : Action.REMOVE;
+      case TEXT -> !text.differs() ? Action.KEEP : text.remains() ? Action.EMBED : Action.MARK;
+      case PASSAGES ->
+          !text.differs() ? Action.KEEP : text.remains() ? Action.EMBED : Action.REMOVE;
     };
   }
 
@@ -117,8 +126,9 @@ final class TextRule {
     if (action == Action.REMOVE) {
       return Optional.of(Notice.REMOVED);
     }
-    if (action != Action.KEEP
-        || origin == Origin.TEXT
+    boolean follows = origin == Origin.PASSAGES || (origin == Origin.TEXT && text.remains());
+    if ((action != Action.KEEP && action != Action.MARK)
+        || follows
         || (given == Given.COPY && !text.differs())) {
       return Optional.empty();
     }

@@ -58,8 +58,8 @@ class RepeatedPatchTest {
       textBlock =
           """
           'text':'old'               | 'metadata':{'text':'new'}    | ""
-          'text':'old'               | 'remove':['text']            | no_vector
-          'text':'old'               | 'metadata':{},'replace':true | no_vector
+          'text':'old'               | 'remove':['text']            | vector_mismatch
+          'text':'old'               | 'metadata':{},'replace':true | vector_mismatch
           'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'text':'new'}    | vector_mismatch
           'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'text':null}     | vector_mismatch
           'vector':[1,2,3,4,5,6,7,8] | 'metadata':{'other':1}       | ""
@@ -71,7 +71,10 @@ class RepeatedPatchTest {
   void bothAnswersHaveTheWarning(String record, String change, String warning) {
     for (boolean conditional : List.of(false, true)) {
       assertThat(repeatedWarning("whole", record, change, conditional)).isEqualTo(warning);
-      assertThat(repeatedWarning("split", record, change, conditional)).isEqualTo(warning);
+      // Passages go with their text.
+      boolean removes = record.startsWith("'text'") && warning.equals("vector_mismatch");
+      assertThat(repeatedWarning("split", record, change, conditional))
+          .isEqualTo(removes ? "no_vector" : warning);
     }
   }
 

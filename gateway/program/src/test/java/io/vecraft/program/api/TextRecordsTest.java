@@ -92,6 +92,10 @@ class TextRecordsTest {
     server.close();
   }
 
+  private boolean hasPassages() {
+    return kind.equals("passages") || waits;
+  }
+
   private static JsonNode ok(RawHttp.Response response) {
     assertThat(response.status()).as(response.text()).isBetween(200, 201);
     return json(response);
@@ -342,17 +346,43 @@ class TextRecordsTest {
         "\"metadata\":{\"a\":1},\"at\":\"text\"",
         "\"remove\":[\"text\"]"
       })
-  void aVectorGoesWithItsTextAndFollowsTheNext(String change) {
+  void aVectorThatOutlivesItsTextGetsAWarning(String change) {
     for (String which : List.of("\"id\":\"orphan\"", "\"filters\":\"kind = 'orphan'\"")) {
       write("\"id\":\"orphan\",\"text\":\"%s\",\"metadata\":{\"kind\":\"orphan\"}".formatted(OLD));
       JsonNode removed = post(C + "/vectors/patch", "{%s,%s}".formatted(which, change));
       assertThat(removed.at("/warnings/0/message").asText())
           .startsWith("1 record (id \"orphan\"): the patch leaves no text");
-      assertThat(read("orphan").path("vector")).isEmpty();
+      if (hasPassages()) {
+        assertThat(read("orphan").path("vector")).isEmpty();
+      } else {
+        assertThat(read("orphan").path("vector")).isEqualTo(vectorOf(OLD));
+      }
+      assertThat(read("orphan").has("vectors")).isFalse();
       String patch = "{\"id\":\"orphan\",\"metadata\":{\"text\":\"%s\"}}".formatted(NEW);
       assertThat(post(C + "/vectors/patch", patch).has("warnings")).isFalse();
       assertThat(read("orphan").path("vector")).isEqualTo(vectorOf(NEW));
     }
+  }
+
+  @Test
+  void aCallersVectorStaysWhenItsTextGoesAndAnotherComes() {
+    JsonNode own = vectorOf("a text that the record never had");
+    String remove = "{\"id\":\"own\",\"remove\":[\"text\"]}";
+    post(C + "/vectors", "{\"vectors\":[%s]}".formatted(record("own", own, OLD)));
+    post(C + "/vectors/patch", remove);
+    patch("path", "own", NEW);
+    assertThat(read("own").path("vector")).isEqualTo(own);
+
+    if (kind.equals("standby") || kind.equals("switched")) {
+      // With a standby, a record without a text takes no vector.
+      return;
+    }
+    // It may also have replaced a vector that had outlived its text.
+    write("\"id\":\"own\",\"text\":\"%s\"".formatted(OLD));
+    post(C + "/vectors/patch", remove);
+    post(C + "/vectors/patch", "{\"id\":\"own\",\"vector\":%s}".formatted(own));
+    patch("path", "own", NEW);
+    assertThat(read("own").path("vector")).isEqualTo(own);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.EmbeddingColumn;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
+import io.vecraft.proto.journal.SparseVector;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,21 @@ public record Embedding(String json, EmbeddingColumn column) {
 
   /** No name that a client may give a vector has a control character. */
   private static final String PREFIX = "\u0001";
+
+  /**
+   * Among the vectors of a record, it marks that the record's vector was made of a text that has
+   * been removed since. Without it, a vector without a text is the caller's own.
+   */
+  public static final NamedVector OUTLIVED_TEXT =
+      NamedVector.newBuilder()
+          .setName(PREFIX + "outlived")
+          .setSparse(SparseVector.newBuilder().addIndices(0).addValues(1))
+          .build();
+
+  /** Whether that is the name of {@link #OUTLIVED_TEXT}. */
+  public static boolean namesMark(String name) {
+    return name.equals(OUTLIVED_TEXT.getName());
+  }
 
   /** The embedding that the name {@code ""} stands for. */
   public static Embedding serving(CollectionDefinition definition) {

@@ -3,11 +3,13 @@ package io.vecraft.journal.api;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.Upsert;
+import java.util.List;
 
 /**
  * The feature level that each operation needs. A partition's level is replicated state, raised by a
@@ -33,6 +35,7 @@ import io.vecraft.proto.journal.Upsert;
  *   <tr><td>9</td><td>passages, a standby embedding; spellings, synonyms, a reranker; erasures, quotas,
  *       an encrypted archive</td></tr>
  *   <tr><td>10</td><td>records that wait for their vectors; a first embedding for a collection</td></tr>
+ *   <tr><td>11</td><td>the mark of a vector that has outlived its text</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -54,9 +57,10 @@ public final class FeatureLevels {
 
   public static final int DOCUMENTS = 9;
   public static final int LATE_VECTORS = 10;
+  public static final int ORIGINS = 11;
 
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = LATE_VECTORS;
+  public static final int SUPPORTED = ORIGINS;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
@@ -69,6 +73,9 @@ public final class FeatureLevels {
 
   public static final Need PENDING =
       new Need(LATE_VECTORS, "embedding a text later", "embed_later");
+
+  public static final Need OUTLIVED_TEXT =
+      new Need(ORIGINS, "keeping the origin of a vector", "metadata.text");
 
   private static final Need NONE = new Need(FIRST, "", "");
 
@@ -259,6 +266,9 @@ public final class FeatureLevels {
     if (upsert.getExpiresAtMs() != 0 || !upsert.getKeyId().isEmpty()) {
       return new Need(LATER, "a field of a later release", "");
     }
+    if (hasMark(upsert.getNamedVectorsList())) {
+      return OUTLIVED_TEXT;
+    }
     for (int i = 0; i < upsert.getNamedVectorsCount(); i++) {
       if (upsert.getNamedVectors(i).getPending()) {
         return PENDING;
@@ -267,7 +277,19 @@ public final class FeatureLevels {
     return upsert.getNamedVectorsCount() > 0 ? new Need(SEARCH, "a named vector", "") : NONE;
   }
 
+  private static boolean hasMark(List<NamedVector> vectors) {
+    for (int i = 0; i < vectors.size(); i++) {
+      if (Embedding.namesMark(vectors.get(i).getName())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static Need ofFields(Patch patch) {
+    if (hasMark(patch.getVectorsList())) {
+      return OUTLIVED_TEXT;
+    }
     if (patch.getReplace() || !patch.getAt().isEmpty() || patch.getRemoveCount() > 0) {
       return new Need(CLIENTS, "a patch with replace, at or remove", "");
     }

@@ -1,7 +1,9 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.index.vector.Metric;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.read.VectorKind;
 import io.vecraft.storage.shard.format.Part;
 import io.vecraft.storage.shard.format.ShardContents;
 import io.vecraft.storage.shard.format.ShardShape;
@@ -32,6 +34,13 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
           case MULTI -> new MultiValues(shape.dimension(), ValueLog.create());
         };
     return new VectorColumn(name, shape, slots, values);
+  }
+
+  /** That of {@link Embedding#OUTLIVED_TEXT}, which no definition lists. */
+  static VectorColumn ofMarks() {
+    var shape = new VectorShape(VectorKind.SPARSE, 1, Metric.DOT, false, 0);
+    return new VectorColumn(
+        Embedding.OUTLIVED_TEXT.getName(), shape, SlotTable.create(), SparseValues.create());
   }
 
   /**

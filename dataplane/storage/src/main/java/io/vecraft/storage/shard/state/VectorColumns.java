@@ -96,7 +96,9 @@ public final class VectorColumns implements AutoCloseable {
       dropIf(column -> {
         long since = column.shape().since();
         VectorDefinition defined = named.get(column.name());
-        return since <= vectorDroppedAfter && (defined == null || defined.getSinceStamp() != since);
+        return !Embedding.namesMark(column.name())
+            && since <= vectorDroppedAfter
+            && (defined == null || defined.getSinceStamp() != since);
       });
     }
     named.forEach((name, definition) -> {
@@ -142,6 +144,10 @@ public final class VectorColumns implements AutoCloseable {
 
   private void add(VectorColumn column, ShardShape shape) {
     define(column, shape);
+    add(column);
+  }
+
+  private void add(VectorColumn column) {
     List<VectorColumn> more = new ArrayList<>(columns);
     more.add(column);
     more.sort(Comparator.comparing(VectorColumn::name));
@@ -204,12 +210,18 @@ public final class VectorColumns implements AutoCloseable {
    * @param keepOthers whether the vectors that are not given stay
    */
   void assign(long stamp, int previous, List<NamedVector> given, boolean keepOthers) {
+    String mark = Embedding.OUTLIVED_TEXT.getName();
+    if (NamedVectors.find(given, mark).isPresent() && find(mark).isEmpty()) {
+      add(VectorColumn.ofMarks());
+    }
     List<VectorColumn> all = columns;
     for (int i = 0; i < all.size(); i++) {
       VectorColumn column = all.get(i);
       long before = column.slots().slot(previous);
       long had = column.slots().slotAt(previous, rows.size());
-      long slot = keepOthers ? had : SlotTable.NONE;
+      // A mark belongs to the vector that it was set for.
+      boolean keeps = keepOthers && !(column.name().equals(mark) && changesEmbedding(given));
+      long slot = keeps ? had : SlotTable.NONE;
       Optional<NamedVector> vector = NamedVectors.find(given, column.name());
       if (vector.isPresent() && takes(column, stamp)) {
         slot =
@@ -231,6 +243,12 @@ public final class VectorColumns implements AutoCloseable {
         column.slots().set(rows.size(), slot, change);
       }
     }
+  }
+
+  private static boolean changesEmbedding(List<NamedVector> given) {
+    return given.stream()
+        .map(NamedVector::getName)
+        .anyMatch(name -> name.isEmpty() || Embedding.namesColumn(name));
   }
 
   /** The slot of a version; if that waits, of the last one before it that does not. */
