@@ -1,5 +1,6 @@
 package io.vecraft.edge;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.erasure.Eraser;
@@ -39,6 +40,7 @@ import java.util.function.Supplier;
  * @param audit the audit log
  * @param store keeps sessions, tokens and the last uses of keys
  * @param eraser erasures
+ * @param idleness of the server, which requests end
  */
 public record GatewayParts(
     QueryProcessor query,
@@ -58,4 +60,5 @@ public record GatewayParts(
     Tracing tracing,
     AuditParts audit,
     Optional<MetaStore> store,
-    Eraser eraser) {}
+    Eraser eraser,
+    Idleness idleness) {}

@@ -1,5 +1,6 @@
 package io.vecraft.edge;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Authenticator;
@@ -33,7 +34,8 @@ public final class BareServices {
     var keys = new Authenticator(() -> catalog, Optional::empty, false);
     return new Services(
         new CallFactory(limits, keys, new RateLimiter(limits), tokens),
-        new Traffic(metrics, new InFlight(limits), new RequestSpans(Tracing.none())),
+        new Traffic(
+            metrics, new InFlight(limits, Idleness.inCluster()), new RequestSpans(Tracing.none())),
         new Checks(limits),
         tokens,
         null,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import com.linecorp.armeria.common.HttpStatus;
+import io.vecraft.common.Idleness;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.lineage.Lineage;
@@ -155,7 +156,8 @@ class NewKeysTest {
             Tracing.none(),
             new AuditParts(null, AuditSettings.READ_ONLY),
             Optional.empty(),
-            null),
+            null,
+            Idleness.inCluster()),
         List.of(),
         GrpcStart.AT_FIRST_CALL);
   }

@@ -8,7 +8,6 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.Face;
-import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.rest.Relay;
 import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.edge.rest.RestService;
@@ -29,8 +28,8 @@ public final class McpFace implements Face {
   public void addTo(ServerBuilder server, Context context) {
     RestService rest =
         RestInterface.build(context.services(), context.blocking(), context.closing());
-    InFlight inFlight = context.services().traffic().inFlight();
-    Supplier<Relay.Handler> protocol = Suppliers.memoize(() -> Protocol.start(inFlight));
+
+    Supplier<Relay.Handler> protocol = Suppliers.memoize(() -> Protocol.start());
     Relay.Handler handler =
         (relay, body) -> {
           requireOwnOrigin(relay.headers());

@@ -14,8 +14,7 @@ import io.modelcontextprotocol.modern.McpHttp;
 import io.modelcontextprotocol.modern.McpSchema.ErrorCodes;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.edge.limits.Gate;
-import io.vecraft.edge.limits.InFlight;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.rest.Relay;
 import io.vecraft.edge.rest.Relay.Reply;
 import java.io.IOException;
@@ -36,18 +35,15 @@ final class Protocol implements Relay.Handler {
 
   private static final long BYTES_PER_BYTE = 6;
 
-  private final Gate memory;
   private final Tools tools = new Tools();
   private final Supplier<ModernServer> modern = Suppliers.memoize(() -> new ModernServer(tools));
   private final Supplier<HandshakeServer> handshake =
       Suppliers.memoize(() -> new HandshakeServer(tools));
 
-  private Protocol(InFlight inFlight) {
-    memory = inFlight.bytes();
-  }
+  private Protocol() {}
 
-  static Relay.Handler start(InFlight inFlight) {
-    return new Protocol(inFlight);
+  static Relay.Handler start() {
+    return new Protocol();
   }
 
   @Override
@@ -76,9 +72,9 @@ final class Protocol implements Relay.Handler {
   }
 
   private Reply answer(Relay relay, EndpointOptions options, Envelope message, byte[] body) {
-    try (Gate.Place held = memory.enter(relay.share(), 0)) {
+    try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-      held.grow(BYTES_PER_TOKEN * tokens(text) + BYTES_PER_BYTE * body.length);
+      CurrentRequest.reserve(BYTES_PER_TOKEN * tokens(text) + BYTES_PER_BYTE * body.length);
       return JsonRpc.deserializeMessage(Tools.SDK_JSON, text) instanceof JSONRPCRequest request
           ? dispatch(relay, options, message, request)
           : refusal(options, message, ErrorCodes.INVALID_REQUEST, Envelope.NEEDED);

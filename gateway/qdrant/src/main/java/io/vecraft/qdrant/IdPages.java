@@ -1,5 +1,6 @@
 package io.vecraft.qdrant;
 
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.read.Pages;
 import io.vecraft.edge.search.QueryParams;
@@ -41,7 +42,8 @@ final class IdPages {
 
   void skip(int points) {
     for (int left = points; left > 0 && !ended; ) {
-      left -= next(left, Include.NOTHING).getHitsCount();
+      int wanted = left;
+      left -= CurrentRequest.temporarily(() -> next(wanted, Include.NOTHING)).getHitsCount();
     }
   }
 

@@ -11,8 +11,10 @@ import io.qdrant.client.grpc.JsonWithInt.ListValue;
 import io.qdrant.client.grpc.JsonWithInt.NullValue;
 import io.qdrant.client.grpc.JsonWithInt.Struct;
 import io.qdrant.client.grpc.JsonWithInt.Value;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.json.JsonValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
@@ -98,6 +100,7 @@ public final class Payloads {
 
   /** Hands over the members of stored metadata. An integer beyond 64 bits becomes a double. */
   public static void read(byte[] json, BiConsumer<String, Value> member) {
+    CurrentRequest.reserveForAnswer(JsonValues.bytesAsMessages(json));
     try (JsonParser in = JSON.createParser(json)) {
       if (in.nextToken() != null) {
         readMembers(in, member);

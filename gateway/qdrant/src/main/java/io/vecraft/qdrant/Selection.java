@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Points.WithPayloadSelector;
 import io.qdrant.client.grpc.Points.WithVectorsSelector;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.index.filter.Filter.Value;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.QueryHit;
@@ -73,6 +74,7 @@ final class Selection {
             stored.getMetadata().toByteArray(),
             WireBytes.floats(stored.getVector()),
             stored.getVectorsList());
+    CurrentRequest.reserve(record.heapBytes());
     return point(
         record,
         score,

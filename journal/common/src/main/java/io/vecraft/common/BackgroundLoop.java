@@ -56,13 +56,11 @@ public final class BackgroundLoop implements AutoCloseable {
     this.task = task;
   }
 
-  /**
-   * Has it run rarely while the process is {@linkplain Idleness idle}. Call it before the start.
-   */
-  public BackgroundLoop restingWhenIdle() {
+  /** Has it run rarely while the server is idle. Call it before the start. */
+  public BackgroundLoop restingWith(Idleness idleness) {
     Supplier<Duration> usual = pause;
     Runnable wake = this::wake;
-    pause = () -> Idleness.PROCESS.pause(usual.get(), wake);
+    pause = () -> idleness.pause(usual.get(), wake);
     return this;
   }
 

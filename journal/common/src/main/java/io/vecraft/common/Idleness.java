@@ -3,36 +3,50 @@ package io.vecraft.common;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the timers of a single server fire rarely while it has no request and nothing to apply or
- * index, because their wake-ups are all that it costs then. The next work wakes them at once. The
- * processes of a cluster never rest, since they also watch each other. Safe for concurrent use.
+ * Knows when a server last had a request and when its data last changed, and lets background work
+ * rest accordingly. Safe for concurrent use.
+ *
+ * <ul>
+ *   <li>While the data is unchanged, rounds that look at all replicas become rarer with their
+ *       number, so that more idle collections cost no more work.
+ *   <li>While a single server also has no request, its timers fire rarely, because their wake-ups
+ *       are all that it costs then. The next work wakes them at once.
+ * </ul>
  */
 public final class Idleness {
-  /** That of this process. */
-  public static final Idleness PROCESS = new Idleness(System::nanoTime);
-
-  private static final long QUIET_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long UNCHANGED_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long NANOS_PER_REPLICA = Duration.ofMillis(20).toNanos();
+  private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long REST_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final LongSupplier nanos;
+  private final boolean timersRest;
   private final Set<Runnable> resting = ConcurrentHashMap.newKeySet();
-  private volatile boolean allowed;
   private volatile long worked;
+  private volatile long changed;
+  private volatile int replicas;
 
-  Idleness(LongSupplier nanos) {
+  Idleness(LongSupplier nanos, boolean timersRest) {
     this.nanos = nanos;
+    this.timersRest = timersRest;
+    noticeChange();
   }
 
-  /** Until this is called, no pause is lengthened. */
-  public void allow() {
-    noticeWork();
-    allowed = true;
+  public static Idleness ofSingleServer() {
+    return new Idleness(System::nanoTime, /* timersRest= */ true);
   }
 
-  /** Ends all lengthened pauses. */
+  /** The timers of a cluster never rest, because its processes also watch each other. */
+  public static Idleness inCluster() {
+    return new Idleness(System::nanoTime, /* timersRest= */ false);
+  }
+
+  /** Notes a request or other work, and ends all lengthened pauses. */
   public void noticeWork() {
     worked = nanos.getAsLong();
     if (!resting.isEmpty()) {
@@ -43,8 +57,41 @@ public final class Idleness {
     }
   }
 
+  /** Notes that a record was applied or indexed, which is work too. */
+  public void noticeChange() {
+    changed = nanos.getAsLong();
+    noticeWork();
+  }
+
+  /** Notes how many replicas a round has to look at. */
+  public void countReplicas(int present) {
+    if (present != replicas) {
+      replicas = present;
+      noticeChange();
+    }
+  }
+
+  public boolean isUnchanged() {
+    return nanos.getAsLong() - changed > UNCHANGED_NANOS;
+  }
+
   public boolean isIdle() {
-    return allowed && nanos.getAsLong() - worked > QUIET_NANOS;
+    return timersRest && nanos.getAsLong() - worked > IDLE_NANOS;
+  }
+
+  /** Decides for one loop over all replicas whether its next round is to run. */
+  public BooleanSupplier pace() {
+    var last = new AtomicLong(nanos.getAsLong());
+    return () -> {
+      long now = nanos.getAsLong();
+      boolean isDue =
+          last.get() - changed <= UNCHANGED_NANOS
+              || now - last.get() >= replicas * NANOS_PER_REPLICA;
+      if (isDue) {
+        last.set(now);
+      }
+      return isDue;
+    };
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.vecraft.control;
 
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Idleness;
 import io.vecraft.control.plan.Bytes;
 import io.vecraft.control.plan.ObservedNode;
 import io.vecraft.control.plan.ObservedNode.Presence;
@@ -29,7 +30,11 @@ public final class LocalSplits {
    * @param records of a shard at which it is split; 0: only on request
    */
   public static BackgroundLoop start(
-      JournalApi journal, CatalogSource catalogs, List<StorageNode> nodes, long records) {
+      JournalApi journal,
+      CatalogSource catalogs,
+      List<StorageNode> nodes,
+      long records,
+      Idleness idleness) {
     var splitter =
         new Splitter(
             journal,
@@ -37,7 +42,7 @@ public final class LocalSplits {
             new SplitPlan.Settings(records, false),
             _ -> List.of(),
             Optional.empty());
-    BooleanSupplier pace = nodes.getFirst().pace();
+    BooleanSupplier pace = idleness.pace();
     return new BackgroundLoop(
             "splits",
             INTERVAL,
@@ -47,7 +52,7 @@ public final class LocalSplits {
                 catalogs.refresh();
               }
             })
-        .restingWhenIdle()
+        .restingWith(idleness)
         .start();
   }
 

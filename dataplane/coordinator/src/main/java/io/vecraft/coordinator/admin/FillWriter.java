@@ -29,14 +29,12 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
-import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 
 /** Fills embeddings through the journal and the replicas. Safe for concurrent use. */
 public final class FillWriter implements FillShards {
@@ -223,15 +221,5 @@ public final class FillWriter implements FillShards {
             asOf,
             deadline,
             reader -> read.apply(reader, asOf));
-  }
-
-  /**
-   * As {@link StorageNodeView#pace}. Only a node of this process, which has all shards, slows it.
-   */
-  public BooleanSupplier pace() {
-    return cluster.replicas().nodes().stream()
-        .findFirst()
-        .map(StorageNodeView::pace)
-        .orElse(() -> true);
   }
 }

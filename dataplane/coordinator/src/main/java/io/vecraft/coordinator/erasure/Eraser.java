@@ -2,6 +2,7 @@ package io.vecraft.coordinator.erasure;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Idleness;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
@@ -68,8 +69,8 @@ public final class Eraser {
   }
 
   /** Starts to finish erasures, with at most one pass in an interval. The caller closes it. */
-  public AutoCloseable start(Duration interval) {
-    return new ErasureLoop(cluster, log, sweeper, places, interval).start();
+  public AutoCloseable start(Duration interval, Idleness idleness) {
+    return new ErasureLoop(cluster, log, sweeper, places, interval, idleness).start();
   }
 
   /** What a request would erase now. */

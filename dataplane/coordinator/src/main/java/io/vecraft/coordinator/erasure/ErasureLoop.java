@@ -7,6 +7,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Idleness;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -84,14 +85,16 @@ final class ErasureLoop implements AutoCloseable {
       ErasureLog log,
       ErasureSweeper sweeper,
       ErasurePlaces places,
-      Duration interval) {
+      Duration interval,
+      Idleness idleness) {
     this.cluster = cluster;
     this.log = log;
     this.sweeper = sweeper;
     this.places = places;
     this.interval = interval;
     this.loop =
-        new BackgroundLoop("erasure", Duration.ofMillis(PAUSE_MS_MIN), this::run).restingWhenIdle();
+        new BackgroundLoop("erasure", Duration.ofMillis(PAUSE_MS_MIN), this::run)
+            .restingWith(idleness);
   }
 
   ErasureLoop start() {

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.lineage;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.append.ShardIds;
 import io.vecraft.journal.api.OperationEffect;
@@ -35,6 +36,9 @@ final class DecidedTail implements Lineage.Tail {
   private static final int PULL_RECORDS = 200;
   private static final long PULL_BYTES = 1L << 20;
   private static final long PAUSE_MILLIS = 50;
+
+  /** An operation without its contents, what became of it, and that as text. */
+  private static final long OPERATION_BYTES = 1_000;
 
   private final ClusterAccess cluster;
   private final JournalLineage lineage;
@@ -70,6 +74,7 @@ final class DecidedTail implements Lineage.Tail {
     while (true) {
       sources.forEach(Source::fill);
       addOpened();
+      CurrentRequest.keep(OPERATION_BYTES * sources.stream().mapToLong(Source::operations).sum());
       List<Lineage.DecidedRecord> decided = take(deadline);
       if (!decided.isEmpty()) {
         return decided;
@@ -234,6 +239,10 @@ final class DecidedTail implements Lineage.Tail {
       this.nextOffset = firstOffsetAfter(after);
     }
 
+    long operations() {
+      return pending.stream().mapToLong(Record::getOperationsCount).sum();
+    }
+
     void fill() {
       if (!pending.isEmpty() && !pulledAll) {
         complete = Math.max(complete, pending.getLast().getStamp());
@@ -304,15 +313,13 @@ final class DecidedTail implements Lineage.Tail {
     }
 
     private PullResponse pull(long from, int records) {
-      return cluster
-          .journal()
-          .pull(
-              PullRequest.newBuilder()
-                  .setPartition(partition)
-                  .setFromOffset(from)
-                  .setMaxRecords(records)
-                  .setMaxBytes(PULL_BYTES)
-                  .build());
+      return lineage.pullWithoutContents(
+          PullRequest.newBuilder()
+              .setPartition(partition)
+              .setFromOffset(from)
+              .setMaxRecords(records)
+              .setMaxBytes(PULL_BYTES)
+              .build());
     }
   }
 }

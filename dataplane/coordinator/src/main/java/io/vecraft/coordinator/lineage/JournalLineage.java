@@ -2,6 +2,7 @@ package io.vecraft.coordinator.lineage;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.ReplicaFailures;
 import io.vecraft.coordinator.append.OutcomeReader;
@@ -30,12 +31,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
 /** Lineage from the journal's trace and pull, with the outcomes that the replicas have decided. */
 public final class JournalLineage implements Lineage {
   private static final long PULL_BYTES = 4L << 20;
 
+  /** Pulls of tails from one partition at a time. Each may bring a record of the largest size. */
+  private static final int TAIL_PULLS = 2;
+
+  /** An operation in a trace, and that as text or as a message. */
+  private static final int TRACED_BYTES = 600;
+
+  private final Map<Integer, Semaphore> pulls = new ConcurrentHashMap<>();
   private final ClusterAccess cluster;
   private final DroppedNames dropped = new DroppedNames();
 
@@ -81,6 +91,7 @@ public final class JournalLineage implements Lineage {
       if (operations.isEmpty() || record.getStamp() < first.getStamp()) {
         first = record;
       }
+      CurrentRequest.reserve((long) TRACED_BYTES * shown.size());
       operations.addAll(shown);
     }
     operations.sort(Comparator.comparingLong(DecidedOperation::stamp));
@@ -125,6 +136,7 @@ public final class JournalLineage implements Lineage {
                     .setMaxRecords(limit)
                     .setMaxBytes(PULL_BYTES)
                     .build());
+    CurrentRequest.reserve(page.getSerializedSize());
     return page.toBuilder()
         .clearRecords()
         .addAllRecords(page.getRecordsList().stream().map(blanks::blank).toList())
@@ -144,6 +156,32 @@ public final class JournalLineage implements Lineage {
         .map(CollectionState::getDefinition)
         .ifPresent(found -> Tenants.requireFit(tenant, found.getName(), found));
     return new DecidedTail(cluster, this, state, tenant, afterStamp);
+  }
+
+  /** A pull of a tail, which shows no vectors and no metadata, and so need not keep them. */
+  PullResponse pullWithoutContents(PullRequest request) {
+    Semaphore turns =
+        pulls.computeIfAbsent(request.getPartition(), _ -> new Semaphore(TAIL_PULLS, true));
+    turns.acquireUninterruptibly();
+    try {
+      PullResponse.Builder pulled = cluster.journal().pull(request).toBuilder();
+      for (Record.Builder record : pulled.getRecordsBuilderList()) {
+        record.getOperationsBuilderList().forEach(JournalLineage::clearContents);
+      }
+      return pulled.build();
+    } finally {
+      turns.release();
+    }
+  }
+
+  private static void clearContents(Operation.Builder operation) {
+    if (operation.hasUpsert()) {
+      operation.getUpsertBuilder().clearVector().clearMetadata().clearNamedVectors().clearText();
+    } else if (operation.hasPatch()) {
+      operation.getPatchBuilder().clearMetadata().clearVectors().clearRemove();
+    } else if (operation.hasEmbed()) {
+      operation.getEmbedBuilder().clearValue();
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.read;
 import io.grpc.Context;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryPage;
@@ -17,12 +18,6 @@ import java.util.function.IntFunction;
 public final class BatchRows {
   /** The hits of one batch. Their size is known only as they are found. */
   static final long BYTES_MAX = 32 << 20;
-
-  /** The hits of all batches in progress. */
-  private static final long ALL_BYTES_MAX =
-      Math.max(BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
-
-  private static final AtomicLong ALL_BYTES = new AtomicLong();
 
   /** About what a hit takes without its contents. */
   private static final int HIT_BYTES = 128;
@@ -67,17 +62,17 @@ public final class BatchRows {
           List.of(answers), TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startedNanos));
     } catch (VecraftException e) {
       throw e.code() == ErrorCode.DEADLINE_EXCEEDED ? late(e) : e;
-    } finally {
-      ALL_BYTES.addAndGet(-bytes.get());
     }
   }
 
   private QueryAnswer searched(int row, IntFunction<QueryAnswer> search) {
+    request.options().deadline().check("searching");
     if (Context.current().isCancelled()) {
-      request.options().deadline().check("searching");
       throw new VecraftException(ErrorCode.UNAVAILABLE, "the caller has cancelled the searches");
     }
-    return search.apply(row);
+    return answers.length == 1
+        ? search.apply(row)
+        : CurrentRequest.temporarily(() -> search.apply(row));
   }
 
   private VecraftException late(VecraftException e) {
@@ -95,7 +90,7 @@ public final class BatchRows {
       return;
     }
     long size = size(answer.pages().getFirst());
-    long ofAll = ALL_BYTES.addAndGet(size);
+    CurrentRequest.reserve(size);
     if (bytes.addAndGet(size) > BYTES_MAX) {
       throw new VecraftException(
           ErrorCode.LIMIT_EXCEEDED,
@@ -103,12 +98,6 @@ public final class BatchRows {
                   + " request, lower k, or include less")
               .formatted(rows, answers.length, BYTES_MAX >> 20),
           "queries");
-    }
-    if (ofAll > ALL_BYTES_MAX) {
-      throw new VecraftException(
-          ErrorCode.BACK_PRESSURE,
-          "the results of all batches in progress are over the limit of %d MiB; try again later"
-              .formatted(ALL_BYTES_MAX >> 20));
     }
   }
 

@@ -210,7 +210,9 @@ final class HedgedParts<T> {
       call(slot, other.get());
       return false;
     }
-    if (slot.waited || known.code() == ErrorCode.SNAPSHOT_EXPIRED) {
+    if (slot.waited
+        || known.code() == ErrorCode.SNAPSHOT_EXPIRED
+        || known.code() == ErrorCode.BACK_PRESSURE) {
       return fail(slot, known);
     }
     slot.waited = true;

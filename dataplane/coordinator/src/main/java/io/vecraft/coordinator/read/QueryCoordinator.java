@@ -62,6 +62,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   @Override
   @SuppressWarnings("unchecked") // Each case gives the answer that its kind of read declares.
   public <A> A read(Read<A> read) {
+    ReadCosts.takeTurn(read);
     return (A)
         switch (read) {
           case Read.OfRecords<?> records -> cluster.acrossSplits(() -> answer(records));

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Context;
 import io.vecraft.common.Threads;
+import io.vecraft.common.load.CurrentRequest;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -62,7 +63,12 @@ final class RowTurns {
     for (int i = 0; i < lanes; i++) {
       turns.threads.execute(turns::turn);
     }
-    Uninterruptibles.awaitUninterruptibly(turns.lanes);
+    Runnable wait = () -> Uninterruptibles.awaitUninterruptibly(turns.lanes);
+    if (remote) {
+      wait.run();
+    } else {
+      CurrentRequest.awaitHelpers(wait);
+    }
     Throwable failure = turns.failure.get();
     if (failure != null) {
       Throwables.throwIfUnchecked(failure);

@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.ReplicaFailures;
 import io.vecraft.coordinator.query.Shards;
 import io.vecraft.proto.storage.ShardTask;
@@ -41,6 +42,9 @@ final class ShardRounds implements Shards {
 
   /** A merge gets one of so many parts of the time. */
   private static final int PARTS_OF_A_MERGE = 5;
+
+  /** Each id and value of a list becomes several objects while the lists are merged. */
+  private static final int LIST_COPIES = 8;
 
   private record Reply(int shard, TaskResults results) {}
 
@@ -187,6 +191,7 @@ final class ShardRounds implements Shards {
       try {
         ShardTasks own = Objects.requireNonNull(tasks.get(shard));
         TaskResults results = role.run(own, reader, asOf, options.deadline());
+        CurrentRequest.reserve(LIST_COPIES * listBytes(results));
         long content = contentBytes(own, results);
         if (content > 0) {
           bytesByShard.put(shard, content);
@@ -210,6 +215,15 @@ final class ShardRounds implements Shards {
     }
   }
 
+  /** Of what the shard has ranked or counted; it has reserved the records itself. */
+  private static long listBytes(TaskResults results) {
+    long bytes = 0;
+    for (TaskResult result : results.getResultsList()) {
+      bytes += result.hasRecords() ? 0 : result.getSerializedSize();
+    }
+    return bytes;
+  }
+
   private static long contentBytes(ShardTasks tasks, TaskResults results) {
     long bytes = 0;
     for (int i = 0; i < results.getResultsCount(); i++) {
@@ -228,6 +242,6 @@ final class ShardRounds implements Shards {
     }
     Deadline due = options.deadline();
     long left = due.remainingNanos() / (isWholeSearch(round) ? PARTS_OF_A_MERGE : 2);
-    return options.until(new Deadline(due.nanos() - left));
+    return options.until(due.at(due.nanos() - left));
   }
 }

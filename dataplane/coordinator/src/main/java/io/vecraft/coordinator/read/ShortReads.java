@@ -24,6 +24,14 @@ final class ShortReads {
   /** UTF-16 units of all words of a tree, which are analysed before a shard is asked. */
   private static final int WORDS_LENGTH_MAX = 1_000;
 
+  /** Writing more hits, or more numbers of their vectors, takes longer than finding them. */
+  private static final int HITS_MAX = 256;
+
+  private static final int NUMBERS_MAX = 32 << 10;
+
+  /** A larger result of the cache is not written there either. */
+  static final int CACHED_BYTES_MAX = 1 << 20;
+
   private final ReadPlan plan;
   private long comparisons;
   private long wordsLength;
@@ -41,6 +49,13 @@ final class ShortReads {
       return false;
     }
     QueryTree tree = query.trees().getFirst();
+    long numbers =
+        tree.getInclude().getVector()
+            ? (long) tree.getK() * plan.collection().getDefinition().getDimension()
+            : 0;
+    if (tree.getK() > HITS_MAX || numbers > NUMBERS_MAX) {
+      return false;
+    }
     QueryTree.Builder others = tree.toBuilder().clearQuery().clearK().clearOffset();
     others
         .clearInclude()

@@ -95,7 +95,10 @@ final class TreeReads {
               false);
         };
     Found found = cachedOr(request, plan, Optional.of(applied), run);
-    if (!planner.fields().areFound(found.result().fields(), plan, options)) {
+    if (!planner.fields().areFound(found.result().fields(), plan, options)
+        || (found.cached()
+            && found.result().pages().getFirst().getSerializedSize()
+                > ShortReads.CACHED_BYTES_MAX)) {
       throw new ShortRounds.NotShort();
     }
     return answer(found, found.result().fields(), plan, options, started);

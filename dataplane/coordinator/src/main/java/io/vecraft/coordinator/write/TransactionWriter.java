@@ -279,8 +279,8 @@ final class TransactionWriter {
         String why =
             kind == Kind.CONFLICT
                 ? "its condition does not hold; nothing was applied"
-                : TransactionOperation.NO_RECORD;
-        return Optional.of(
+                : "no such record; nothing was applied";
+        var error =
             new VecraftException(
                 ErrorCode.CONFLICT,
                 "operation %d, %s of %s in %s: %s"
@@ -290,7 +290,8 @@ final class TransactionWriter {
                         context.idOf(operation),
                         operations.get(i).collection(),
                         why),
-                "operations[" + i + "]"));
+                "operations[" + i + "]");
+        return Optional.of(kind == Kind.CONFLICT ? error.asFailedCondition() : error);
       }
       if (kind == Kind.ABORTED && aborted.isEmpty()) {
         aborted = Optional.of(i);

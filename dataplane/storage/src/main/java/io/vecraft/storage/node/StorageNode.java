@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * A storage node: a replica of every shard that the SYSTEM log places on it, fed from the journal.
@@ -99,7 +98,8 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
             journal,
             clock,
             new VersionsAnywhere(registry::newest, registry::find, config.others()));
-    this.linkers = new Linkers(config.linkers(), registry::all, config.onFailure());
+    this.linkers =
+        new Linkers(config.linkers(), registry::all, config.idleness(), config.onFailure());
     this.replays = new Replays(config, journal, clock, resolver, linkers);
     this.retention = new JournalRetention(registry, replays::undecidedOffsets);
     this.supervisor =
@@ -274,11 +274,6 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   @Override
   public OptionalInt percentFull() {
     return percentFull;
-  }
-
-  @Override
-  public BooleanSupplier pace() {
-    return linkers.activity().pace();
   }
 
   private void measure() {

@@ -9,7 +9,6 @@ import io.vecraft.proto.journal.PendingErasure;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.BooleanSupplier;
 
 /** A storage node as the query processor sees it. */
 public interface StorageNodeView {
@@ -84,11 +83,4 @@ public interface StorageNodeView {
    * @throws VecraftException {@code deadline_exceeded} or {@code unavailable}
    */
   List<ErasureFinding> inspect(List<PendingErasure> erasures, Deadline deadline);
-
-  /**
-   * Decides for a loop over all its replicas whether a round is due; it seldom is while they rest.
-   */
-  default BooleanSupplier pace() {
-    return () -> true;
-  }
 }

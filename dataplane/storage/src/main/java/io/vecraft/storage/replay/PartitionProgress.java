@@ -34,6 +34,7 @@ public final class PartitionProgress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionProgress.class);
 
   private final JournalApi journal;
+  private final Idleness idleness;
   private final Map<Integer, Told> told = new ConcurrentHashMap<>();
   private final Set<Reader> readers = new CopyOnWriteArraySet<>();
   private final LongAdder pulledBytes = new LongAdder();
@@ -43,8 +44,9 @@ public final class PartitionProgress implements AutoCloseable {
   private boolean closed;
 
   /** News of a journal, which stays the caller's. Nothing is followed before a reader starts. */
-  public PartitionProgress(JournalApi journal) {
+  public PartitionProgress(JournalApi journal, Idleness idleness) {
     this.journal = journal;
+    this.idleness = idleness;
   }
 
   /**
@@ -162,6 +164,7 @@ public final class PartitionProgress implements AutoCloseable {
   final class Reader implements AutoCloseable {
     private final List<Integer> partitions;
     private final ReentrantLock lock = new ReentrantLock();
+    private final Runnable wake = this::wake;
     private final Condition come = lock.newCondition();
     private volatile boolean dozes;
     private boolean any; // guarded by lock
@@ -186,7 +189,7 @@ public final class PartitionProgress implements AutoCloseable {
       if (dozes && !(records && partition == Partitions.SYSTEM)) {
         return;
       }
-      if (!records && Idleness.PROCESS.isIdle()) {
+      if (!records && idleness.isIdle()) {
         // Each turn closes the partitions again, so the replays would keep each other awake.
         return;
       }
@@ -228,8 +231,9 @@ public final class PartitionProgress implements AutoCloseable {
       }
     }
 
-    /** Waits for what has not been waited for yet; whether there is any. */
-    boolean await(Duration longest) throws InterruptedException {
+    /** Waits for news, longer than usual on an idle server, and returns whether there are any. */
+    boolean await(Duration usual) throws InterruptedException {
+      Duration longest = usual.isZero() ? usual : idleness.pause(usual, wake);
       long left = Math.max(TimeUnit.MILLISECONDS.toNanos(1), longest.toNanos());
       lock.lock();
       try {

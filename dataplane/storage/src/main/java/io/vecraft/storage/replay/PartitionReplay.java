@@ -1,7 +1,6 @@
 package io.vecraft.storage.replay;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.common.Idleness;
 import io.vecraft.common.Threads;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
@@ -160,11 +159,10 @@ public final class PartitionReplay implements AutoCloseable {
       boolean helping = false;
       long due = System.nanoTime();
       long pulled = due;
-      Runnable wake = reader::wake;
+
       while (!closed && failure.isEmpty()) {
         gate.beforeBackground(merge.dataPartition());
-        boolean reported =
-            reader.await(helping ? Duration.ZERO : Idleness.PROCESS.pause(settings.turn(), wake));
+        boolean reported = reader.await(helping ? Duration.ZERO : settings.turn());
         if (reported || !helping || System.nanoTime() - due >= 0) {
           boolean all = System.nanoTime() - pulled >= ReplaySettings.PULL_ANYWAY.toNanos();
           turn(all ? ALL : REPORTED);

@@ -3,6 +3,7 @@ package io.vecraft.storage.rpc;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.storage.read.StorageNodeView;
 import java.security.SecureRandom;
@@ -66,6 +67,10 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
   /** Calls that are being answered, watches aside. */
   public int inFlight() {
     return calls.inFlight();
+  }
+
+  public Admission admission() {
+    return calls.admission();
   }
 
   /** Processes that watch. */

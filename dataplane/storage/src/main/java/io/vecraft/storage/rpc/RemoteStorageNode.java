@@ -11,6 +11,7 @@ import io.grpc.stub.ClientCalls;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.GrpcJournalApi;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -51,6 +53,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteStorageNode.class);
+
+  /** The calls whose answers may be large, or take long to compute. */
+  private static final Set<MethodDescriptor<?, ?>> READS =
+      Set.of(
+          StorageServiceGrpc.getRunMethod(),
+          StorageServiceGrpc.getSearchMethod(),
+          StorageServiceGrpc.getGetMethod(),
+          StorageServiceGrpc.getScrollMethod(),
+          StorageServiceGrpc.getCountMethod());
 
   private final String name;
   private final String pool;
@@ -261,7 +272,9 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
     }
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
     try {
-      return ClientCalls.blockingUnaryCall(calls, method, options, request);
+      return READS.contains(method)
+          ? CurrentRequest.read(calls, method, options, request)
+          : ClientCalls.blockingUnaryCall(calls, method, options, request);
     } catch (StatusRuntimeException e) {
       throw OlderProcess.ofCall(e, method, "storage node " + name);
     }

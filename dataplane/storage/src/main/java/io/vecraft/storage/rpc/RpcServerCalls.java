@@ -1,5 +1,6 @@
 package io.vecraft.storage.rpc;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -7,6 +8,8 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Admission;
+import io.vecraft.common.load.Claim;
 import io.vecraft.journal.api.WireErrors;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +33,9 @@ public final class RpcServerCalls {
 
   private static final long MARGIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** A request is parsed, and then converted. */
+  private static final long REQUEST_COPIES = 2;
+
   private final Duration longest;
   private final int callsMax;
   private final AtomicInteger calls = new AtomicInteger();
@@ -46,6 +52,29 @@ public final class RpcServerCalls {
   /** Calls that are being answered. */
   public int inFlight() {
     return calls.get();
+  }
+
+  /**
+   * Answers a read of records on this thread. It is within the memory of the process until its
+   * answer is sent, and it ends when its caller has gone.
+   */
+  public <T extends MessageLite> void read(
+      Admission admission,
+      MessageLite request,
+      StreamObserver<T> observer,
+      Function<Deadline, T> call) {
+    Claim claim = admission.open();
+    // gRPC cancels the context of a call that has ended in any way.
+    Context.current().addListener(_ -> claim.end(), Runnable::run);
+    Function<Deadline, T> claimed =
+        due -> {
+          claim.reserve(REQUEST_COPIES * request.getSerializedSize());
+          T value = claim.during(() -> call.apply(new Deadline(due.nanos(), claim::isAbandoned)));
+          claim.expect(claim.used() + value.getSerializedSize());
+          claim.answered(claim.used() + value.getSerializedSize());
+          return value;
+        };
+    claim.work(Runnable::run, () -> answer(observer, claimed));
   }
 
   /** Answers one call on this thread. */

@@ -5,6 +5,9 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Admission;
+import io.vecraft.common.load.Cost;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
@@ -79,6 +82,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
   private final StorageNodeView node;
   private final StorageRpcSettings settings;
   private final RpcServerCalls calls;
+  private final Admission admission = Admission.ofProcess();
   private final NodeStates states;
   private final PinLeases pins;
 
@@ -89,6 +93,10 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
     this.calls = new RpcServerCalls(settings.longest(), settings.callsMax());
     this.states = states;
     this.pins = pins;
+  }
+
+  Admission admission() {
+    return admission;
   }
 
   int inFlight() {
@@ -174,18 +182,21 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
 
   @Override
   public void search(SearchRequest request, StreamObserver<SearchResponse> observer) {
-    calls.answer(
+    calls.read(
+        admission,
+        request,
         observer,
         deadline -> OlderSearches.answer(request, node.catalog(), round -> run(round, deadline)));
   }
 
   @Override
   public void run(RunRequest request, StreamObserver<RunResponse> observer) {
-    calls.answer(observer, deadline -> run(request, deadline));
+    calls.read(admission, request, observer, deadline -> run(request, deadline));
   }
 
   private RunResponse run(RunRequest request, Deadline deadline) {
     OlderProcess.refuseAnythingUnknown("a storage node", request);
+    CurrentRequest.takeTurn(TaskCosts.of(request), deadline);
     ShardRef shard = request.getShard();
     NodeStates.Replica replica = readable(shard, request.getAsOf());
     // The index of a collection with an unknown metric would measure by another one.
@@ -202,10 +213,20 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
 
   @Override
   public void get(GetRequest request, StreamObserver<RecordsResponse> observer) {
-    calls.answer(
+    calls.read(
+        admission,
+        request,
         observer,
         deadline -> {
           requireAtMost(request.getIdsCount(), "ids");
+          if (request.getIdsCount() > Cost.SMALL_RECORDS) {
+            takeTurn(
+                "get",
+                request.getShard(),
+                request.getIdsCount(),
+                request.getInclude().getVector(),
+                deadline);
+          }
           NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
           return records(
               replica,
@@ -217,10 +238,18 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
 
   @Override
   public void scroll(ScrollRequest request, StreamObserver<RecordsResponse> observer) {
-    calls.answer(
+    calls.read(
+        admission,
+        request,
         observer,
         deadline -> {
           requireAtMost(request.getLimit(), "limit");
+          takeTurn(
+              request.hasFilter() ? "filter" : "scroll",
+              request.getShard(),
+              request.getLimit(),
+              request.getInclude().getVector(),
+              deadline);
           NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
           return records(
               replica,
@@ -254,9 +283,18 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         });
   }
 
+  private static void takeTurn(
+      String call, ShardRef shard, int records, boolean vectors, Deadline deadline) {
+    CurrentRequest.takeTurn(
+        Cost.ofRecords(records, vectors, call, shard.getCollectionId()), deadline);
+  }
+
   private RecordsResponse records(NodeStates.Replica replica, long asOf, List<RecordView> records) {
     var answer = RecordsResponse.newBuilder();
-    records.forEach(record -> answer.addRecords(WireReads.toWire(record)));
+    for (RecordView record : records) {
+      CurrentRequest.reserve(record.heapBytes());
+      answer.addRecords(WireReads.toWire(record));
+    }
     return answer.setPosition(position(replica, asOf)).build();
   }
 
@@ -266,10 +304,13 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         observer,
         request.getShard(),
         request.getAsOf(),
-        (reader, deadline) ->
-            RecordReader.of(reader, tenant(request.getShard()))
-                .count(
-                    filter(request.hasFilter(), request.getFilter()), request.getAsOf(), deadline));
+        (reader, deadline) -> {
+          if (request.hasFilter()) {
+            takeTurn("count", request.getShard(), 0, false, deadline);
+          }
+          return RecordReader.of(reader, tenant(request.getShard()))
+              .count(filter(request.hasFilter(), request.getFilter()), request.getAsOf(), deadline);
+        });
   }
 
   private static Optional<Filter> filter(boolean present, FilterNode filter) {
@@ -291,8 +332,10 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         observer,
         request.getShard(),
         request.getStamp(),
-        (reader, _) ->
-            RecordReader.of(reader, tenant(request.getShard())).checksum(request.getStamp()));
+        (reader, deadline) -> {
+          takeTurn("checksum", request.getShard(), 0, false, deadline);
+          return RecordReader.of(reader, tenant(request.getShard())).checksum(request.getStamp());
+        });
   }
 
   private void number(
@@ -300,7 +343,9 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
       ShardRef shard,
       long asOf,
       ToLongBiFunction<ShardReader, Deadline> read) {
-    calls.answer(
+    calls.read(
+        admission,
+        shard,
         observer,
         deadline -> {
           NodeStates.Replica replica = readable(shard, asOf);
@@ -314,7 +359,9 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
 
   @Override
   public void history(HistoryRequest request, StreamObserver<HistoryResponse> observer) {
-    calls.answer(
+    calls.read(
+        admission,
+        request,
         observer,
         deadline -> {
           requireAtMost(request.getLimit(), "limit");

@@ -3,6 +3,7 @@ package io.vecraft.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Idleness;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
@@ -40,7 +41,7 @@ class ReplayHelpTest {
               Catalog.empty(journal.partitions),
               0,
               new NoShards());
-      try (var news = new PartitionProgress(journal.api());
+      try (var news = new PartitionProgress(journal.api(), Idleness.inCluster());
           var replay =
               new PartitionReplay(
                   journal.api(),

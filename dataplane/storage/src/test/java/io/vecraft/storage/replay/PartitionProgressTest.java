@@ -3,6 +3,7 @@ package io.vecraft.storage.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
@@ -29,7 +30,7 @@ class PartitionProgressTest {
       QuorumClock clock = QuorumClock.single(bound, MachineTime.SYSTEM);
       JournalConfig config = JournalConfig.defaults(directory).withPartitions(new Partitions(2));
       try (JournalServer journal = JournalServer.open(config, clock);
-          PartitionProgress news = new PartitionProgress(journal);
+          PartitionProgress news = new PartitionProgress(journal, Idleness.inCluster());
           PartitionProgress.Reader reader = news.reader(List.of(PARTITION))) {
         assertThat(reader.await(Duration.ofMillis(1))).isFalse();
         reader.start();

@@ -12,8 +12,8 @@ public final class AccessCheckBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
-    static final Table<Parts> TABLE =
+  public static final class Parts {
+    public static final Table<Parts> TABLE =
         new Table<Parts>("AccessCheckRequest")
             .example("{\"operation\": \"search\", \"collection\": \"docs\"}")
             .field(

@@ -21,7 +21,7 @@ public final class JournalBody {
                 "How many partitions are to hold records")
             .needs("data_partitions", "a number of data partitions is needed");
 
-    static final Table<Parts> OPERATION =
+    public static final Table<Parts> OPERATION =
         new Table<Parts>("OperationRequest")
             .example("{\"request_id\": \"..\"}")
             .field(

@@ -108,7 +108,7 @@ public record Call(
         scope.tenant());
   }
 
-  /** The same call with another deadline. */
+  /** The same call with another deadline, which also passes when its caller has gone. */
   public Call until(Deadline other) {
     return new Call(
         requestId,
@@ -118,7 +118,7 @@ public record Call(
         sessionStamp,
         owner,
         tenant,
-        other,
+        deadline.at(other.nanos()),
         warnings,
         audit,
         embeddings,

@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.request.Condition;
 import io.vecraft.edge.limits.Limit;
@@ -30,6 +31,10 @@ public final class Checks {
 
   public static final int DEFAULT_K = 10;
   public static final int DEFAULT_LIMIT = 100;
+
+  /** The values of a filter become objects, in its tree and in the messages to shards. */
+  private static final long FILTER_COPIES = 16;
+
   private static final int ID_BYTES = 512;
   private static final int PATH_CHARS = 1_024;
   private static final Pattern SNAPSHOT = Pattern.compile("(?!latest$)[a-zA-Z][a-zA-Z0-9_-]{0,62}");
@@ -217,6 +222,7 @@ public final class Checks {
   /** A filter as an object with operators. */
   public Filter filterObject(byte[] json, String field) {
     limits.check(Limit.FILTER_BYTES, json.length, field);
+    CurrentRequest.reserve(FILTER_COPIES * json.length);
     return filter(() -> FilterParser.fromJson(new String(json, StandardCharsets.UTF_8)), field);
   }
 
@@ -225,6 +231,7 @@ public final class Checks {
     if (3L * text.length() > limits.get(Limit.FILTER_BYTES)) {
       limits.check(Limit.FILTER_BYTES, text.getBytes(StandardCharsets.UTF_8).length, field);
     }
+    CurrentRequest.reserve(FILTER_COPIES * text.length());
     return filter(() -> FilterParser.fromSql(text), field);
   }
 

@@ -3,6 +3,7 @@ package io.vecraft.edge.call;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.opentelemetry.context.Context;
 import io.vecraft.edge.limits.InFlight;
+import io.vecraft.edge.metrics.LoadMetrics;
 import io.vecraft.edge.metrics.Metrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,7 +71,12 @@ public final class Traffic {
     metrics.gauge(
         "vecraft_gateway_in_flight_bytes",
         "Bytes of request bodies that are held",
-        () -> inFlight.bytes().taken());
+        inFlight::bodyBytes);
+    metrics.counter(
+        "vecraft_gateway_stalled_clients_total",
+        "Requests and answers that were cut off because their client was too slow",
+        inFlight::stalls);
+    LoadMetrics.register(metrics, inFlight.admission());
     metrics.gauge(
         "vecraft_gateway_subscriptions",
         "Tails and watches that are open",

@@ -17,6 +17,8 @@ import io.grpc.StatusRuntimeException;
 import io.opentelemetry.context.Scope;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Claim;
+import io.vecraft.coordinator.Share;
 import io.vecraft.coordinator.request.RequestIds;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Permit;
@@ -25,12 +27,19 @@ import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.limits.Gate;
+import io.vecraft.edge.limits.HeldBody;
+import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.LoginLimit;
 import io.vecraft.edge.service.Services;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Makes the call of every method, refuses what may not pass, counts what ends. Methods that {@link
@@ -44,9 +53,12 @@ final class CallInterceptor implements ServerInterceptor {
   private static final int HTTP_OK = 200;
 
   private final Services services;
+  private final Executor blocking;
   private final Function<String, Optional<Endpoint>> endpoints;
 
-  CallInterceptor(Services services, Function<String, Optional<Endpoint>> endpoints) {
+  CallInterceptor(
+      Services services, Executor blocking, Function<String, Optional<Endpoint>> endpoints) {
+    this.blocking = blocking;
     this.endpoints = endpoints;
     this.services = services;
   }
@@ -56,14 +68,24 @@ final class CallInterceptor implements ServerInterceptor {
       ServerCall<Q, A> server, Metadata metadata, ServerCallHandler<Q, A> next) {
     String method = server.getMethodDescriptor().getFullMethodName();
     Optional<Endpoint> declared = endpoints.apply(method);
-    if (declared.isPresent() && declared.get().isPublic() && declared.get() != Endpoint.LOGIN) {
-      return next.startCall(server, metadata);
-    }
-    CallFactory calls = services.calls();
     Transport transport =
         server instanceof Transport direct
             ? direct
             : new Transport.General(ServiceRequestContext.current());
+    InFlight inFlight = services.traffic().inFlight();
+    Claim claim = inFlight.admission().open();
+    transport.carry(claim, inFlight);
+    if (declared.isPresent() && declared.get().isPublic() && declared.get() != Endpoint.LOGIN) {
+      claim.commit();
+      Consumer<Throwable> refuse =
+          e -> refuse(server, Faults.of(e, false, ""), services.calls().newRequestId());
+      return receiving(
+          server,
+          next.startCall(server, metadata),
+          transport,
+          rules(claim, small(), () -> {}, refuse));
+    }
+    CallFactory calls = services.calls();
     RequestHeaders headers = transport.headers();
     String requestId = "";
     Optional<Gate.Place> place = Optional.empty();
@@ -75,34 +97,72 @@ final class CallInterceptor implements ServerInterceptor {
       Endpoint endpoint =
           declared.orElseThrow(() -> Permit.defect(method + " declares no permission"));
       boolean streaming = !server.getMethodDescriptor().getType().serverSendsOneMessage();
-      long timeoutMs = timeout(transport, headers, streaming);
-      Deadline deadline = Deadline.afterMillis(timeoutMs);
+      Deadline deadline = claim.deadline(timeout(transport, headers, streaming));
       Call call = calls.call(endpoint, headers, requestId, deadline, transport.client());
+      Share share = call.share();
+      claim.countTo(share.customer());
+      if (writes || endpoint == Endpoint.LOGIN) {
+        claim.commit();
+      }
       // A caller without a credential must not take the place of one that has it.
       if (endpoint != Endpoint.LOGIN) {
-        Gate requests = services.traffic().inFlight().requests();
-        place = Optional.of(requests.enter(call.share(), 1, !endpoint.isPolled()));
+        place = Optional.of(inFlight.begin(share, endpoint.isPolled()));
       }
-      GrpcCall grpc = new GrpcCall(call, transport, method, trace);
-      return new Noted<>(
-          Contexts.interceptCall(
-              Context.current().withValue(GrpcCall.KEY, grpc),
-              new Counted<>(server, grpc, place),
-              metadata,
-              next),
-          call);
+      var grpc = new GrpcCall(call, claim, transport, method, trace);
+      HeldBody body = inFlight.body(share, claim, deadline);
+      var counted = new Counted<>(server, grpc, place, body);
+      var listener =
+          new Noted<>(
+              Contexts.interceptCall(
+                  Context.current().withValue(GrpcCall.KEY, grpc), counted, metadata, next),
+              call);
+      LongConsumer hold = endpoint == Endpoint.LOGIN ? small() : body::grow;
+      return receiving(
+          server,
+          listener,
+          transport,
+          rules(claim, hold, () -> body.takeTurn(method), counted::refuse));
     } catch (Throwable e) {
       place.ifPresent(Gate.Place::close);
       requestId = requestId.isEmpty() ? calls.newRequestId() : requestId;
       VecraftException told = Faults.of(e, false, requestId);
-      services.traffic().error(told.code().code());
       services.traffic().ended(trace, "grpc", method, told.code().httpStatus(), requestId, "", 0);
-      StatusRuntimeException status = GrpcErrors.of(told, requestId);
-      Metadata trailers = trailers(status);
-      trailers.put(GrpcCall.REQUEST_ID, requestId);
-      server.close(status.getStatus(), trailers);
+      refuse(server, told, requestId);
       return new ServerCall.Listener<>() {};
     }
+  }
+
+  private void refuse(ServerCall<?, ?> server, VecraftException why, String requestId) {
+    services.traffic().error(why.code().code());
+    StatusRuntimeException status = GrpcErrors.of(why, requestId);
+    Metadata trailers = trailers(status);
+    trailers.put(GrpcCall.REQUEST_ID, requestId);
+    server.close(status.getStatus(), trailers);
+  }
+
+  /** Bounds the message of a caller without a credential. */
+  private static LongConsumer small() {
+    var bytes = new AtomicLong();
+    return more -> LoginLimit.check(bytes.addAndGet(more) - RequestMessage.PREFIX_BYTES);
+  }
+
+  private RequestMessage.Rules rules(
+      Claim claim, LongConsumer hold, Runnable turn, Consumer<Throwable> refuse) {
+    long bytesMax = services.checks().limits().get(Limit.BODY_BYTES);
+    return new RequestMessage.Rules(
+        services.traffic(), blocking, bytesMax, claim, hold, turn, refuse);
+  }
+
+  /** The direct path and a client's stream bring their messages themselves. */
+  private static <Q> ServerCall.Listener<Q> receiving(
+      ServerCall<Q, ?> server,
+      ServerCall.Listener<Q> next,
+      Transport transport,
+      RequestMessage.Rules rules) {
+    return transport instanceof Transport.General(ServiceRequestContext context)
+            && context.hasAttr(GrpcApi.UNREAD)
+        ? new RequestMessage<>(server, next, context, rules)
+        : next;
   }
 
   /** Lets the audit log have the request of a read. */
@@ -152,15 +212,17 @@ final class CallInterceptor implements ServerInterceptor {
    */
   private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final GrpcCall grpc;
+    private final HeldBody body;
     private final Optional<Gate.Place> place;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean refused;
 
-    Counted(ServerCall<Q, A> server, GrpcCall grpc, Optional<Gate.Place> place) {
+    Counted(ServerCall<Q, A> server, GrpcCall grpc, Optional<Gate.Place> place, HeldBody body) {
       super(server);
+      this.body = body;
       this.place = place;
       this.grpc = grpc;
-      grpc.transport().whenOver(() -> end(0));
+      grpc.transport().whenOver(() -> end(Status.Code.CANCELLED.value()));
     }
 
     @Override
@@ -192,11 +254,19 @@ final class CallInterceptor implements ServerInterceptor {
         grpc.call().permit().requireChecked();
         return true;
       } catch (VecraftException e) {
-        refused = true;
-        services.traffic().error(e.code().code());
-        StatusRuntimeException error = GrpcErrors.of(e, grpc.call().requestId());
-        finish(error.getStatus(), trailers(error));
+        refuse(e);
         return false;
+      }
+    }
+
+    /** Closes the call with an error, before its method has done anything or sent anything. */
+    void refuse(Throwable thrown) {
+      refused = true;
+      VecraftException told = Faults.of(thrown, false, grpc.call().requestId());
+      if (!isCancelled()) {
+        services.traffic().error(told.code().code());
+        StatusRuntimeException error = GrpcErrors.of(told, grpc.call().requestId());
+        finish(error.getStatus(), trailers(error));
       }
     }
 
@@ -216,6 +286,7 @@ final class CallInterceptor implements ServerInterceptor {
       if (ended.getAndSet(true)) {
         return;
       }
+      body.close();
       place.ifPresent(Gate.Place::close);
       if (grpc.isWithdrawn()) {
         // Its span is never ended, so it is not exported.

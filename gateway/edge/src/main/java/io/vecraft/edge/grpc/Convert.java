@@ -5,6 +5,7 @@ import com.google.protobuf.Struct;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.request.Ack;
 import io.vecraft.edge.call.Checks;
@@ -212,6 +213,7 @@ final class Convert {
 
   /** A record as it is read; its metadata as JSON where the client wants every digit. */
   static StoredRecord stored(RecordView view, Include include, boolean asJson) {
+    CurrentRequest.reserveForAnswer(view.vectorBytes() + (asJson ? view.metadata().length : 0));
     var record = StoredRecord.newBuilder().setId(view.id()).setVersion(view.version());
     if (include.metadata()) {
       if (asJson) {

@@ -7,14 +7,20 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.operation.Administration;
 import io.vecraft.edge.operation.Arguments;
 import io.vecraft.edge.operation.Operation;
+import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
+import io.vecraft.proto.api.ReadOptions;
+import java.util.Arrays;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -53,7 +59,7 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
             response
                 .getMessageClass()
                 .cast(answer(operation.work(), call, request, empty.newBuilderForType()));
-    if (operation.route().startsWith("GET ")) {
+    if (operation.isRead()) {
       runner.read(out, work);
     } else {
       runner.write(out, work);
@@ -62,9 +68,12 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
 
   private <T> Message answer(
       Operation.Work<T> work, GrpcCall call, Message request, Message.Builder response) {
-    T result = work.run().apply(new Request(call.call(), request, convert, services));
+    var arguments = new Request(call, request, convert, services);
+    T result = work.run().apply(arguments);
     if (result instanceof Written<?> written) {
       call.token(written.sessionToken());
+    } else if (result instanceof Found<?> found) {
+      call.token(found.sessionToken());
     }
     // Where REST only repeats a name, a message has the id of the request, or nothing.
     if (result instanceof String) {
@@ -72,10 +81,12 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
           .ifPresent(field -> response.setField(field, call.call().requestId()));
       return response.build();
     }
-    return ResponseMessages.fill(response, work.table().get(), result).build();
+    return ResponseMessages.fill(
+            response, work.table().get(), result, arguments.flag("metadata_as_json"))
+        .build();
   }
 
-  private record Request(Call call, Message fields, Convert convert, Services services)
+  private record Request(GrpcCall grpc, Message fields, Convert convert, Services services)
       implements Arguments {
     private Optional<Object> value(String name) {
       return Optional.ofNullable(fields.getDescriptorForType().findFieldByName(name))
@@ -90,6 +101,49 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
     @Override
     public Optional<String> text(String name) {
       return Convert.given((String) value(name).orElseThrow());
+    }
+
+    @Override
+    public Call call() {
+      return value("read")
+          .map(read -> grpc.call().inSession(convert.token(((ReadOptions) read).getSessionToken())))
+          .orElseGet(grpc::call);
+    }
+
+    @Override
+    public String collectionOrDefault() {
+      return path(0, "collection", convert::collection);
+    }
+
+    @Override
+    public int partition() {
+      return (int) value("partition").orElseThrow();
+    }
+
+    @Override
+    public boolean has(String name) {
+      return fields.hasField(fields.getDescriptorForType().findFieldByName(name));
+    }
+
+    @Override
+    public long number(String name) {
+      return Convert.stamp((long) value(name).orElseThrow(), name);
+    }
+
+    @Override
+    public ReadParams read() {
+      return convert.read((ReadOptions) value("read").orElseThrow(), grpc.headers());
+    }
+
+    /** A method has its full name and the last part of it, in any case. */
+    @Override
+    public Optional<Endpoint> endpointNamed(String name) {
+      String end = "/" + name.toLowerCase(Locale.ROOT);
+      return Arrays.stream(Endpoint.values())
+          .filter(row ->
+              row.grpcMethods().stream()
+                  .anyMatch(full -> ("/" + full).toLowerCase(Locale.ROOT).endsWith(end)))
+          .findFirst();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.grpc.RequestMessage.PREFIX_BYTES;
+
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -17,6 +19,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;
@@ -24,6 +27,10 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import io.vecraft.common.Threads;
+import io.vecraft.common.load.Claim;
+import io.vecraft.edge.limits.InFlight;
+import io.vecraft.edge.rest.DirectPath;
+import io.vecraft.edge.transport.ConnectionWatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -40,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * so only the reading of the request and the writing of the answer differ. For one thread.
  */
 final class DirectCall<Q, A> extends ServerCall<Q, A> implements Transport {
-  /** Before each message: whether it is compressed, and its length. */
-  private static final int PREFIX_BYTES = 5;
 
   private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,8}[numSMH]");
   private static final AsciiString HTTP_OK = AsciiString.cached("200");
@@ -54,6 +59,7 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> implements Transport {
   private final InetAddress client;
   private final Http2Headers head = new DefaultHttp2Headers(false);
   private Runnable over = () -> {};
+  private @Nullable Claim claim;
   private long timeoutMs;
   private byte @Nullable [] body;
   private @Nullable Http2Headers trailers;
@@ -133,6 +139,9 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> implements Transport {
       throw Http2Exception.streamError(stream, Http2Error.INTERNAL_ERROR, e, "the request failed");
     } finally {
       over.run();
+      if (trailers == null && claim != null) {
+        claim.end();
+      }
     }
   }
 
@@ -157,17 +166,22 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> implements Transport {
 
   /** Writes the answer of {@link #run}. Netty resets the stream if a write fails. */
   @SuppressWarnings("FutureReturnValueIgnored")
-  void write(Http2ConnectionEncoder out, ChannelHandlerContext context, int stream, String date) {
+  void write(
+      Http2ConnectionEncoder out, ChannelHandlerContext context, int stream, DirectPath path) {
+    Claim held = Objects.requireNonNull(claim);
+    ConnectionWatch watch = ConnectionWatch.of(context.channel(), path.inFlight());
+    watch.begin(held);
+    ChannelPromise sent = context.newPromise().addListener(_ -> watch.end(held));
     Http2Headers end = Objects.requireNonNull(trailers);
-    head.add(HttpHeaderNames.DATE, date);
+    head.add(HttpHeaderNames.DATE, path.date());
     if (body == null) {
       head.add(end).addInt(HttpHeaderNames.CONTENT_LENGTH, 0);
-      out.writeHeaders(context, stream, head, 0, true, context.newPromise());
+      out.writeHeaders(context, stream, head, 0, true, sent);
       return;
     }
     out.writeHeaders(context, stream, head, 0, false, context.newPromise());
     out.writeData(context, stream, Unpooled.wrappedBuffer(body), 0, false, context.newPromise());
-    out.writeHeaders(context, stream, end, 0, true, context.newPromise());
+    out.writeHeaders(context, stream, end, 0, true, sent);
   }
 
   @Override
@@ -252,6 +266,11 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> implements Transport {
   @Override
   public boolean mayWait() {
     return false;
+  }
+
+  @Override
+  public void carry(Claim given, InFlight inFlight) {
+    claim = given;
   }
 
   @Override

@@ -149,7 +149,7 @@ final class DirectStreams extends Http2FrameListenerDecorator {
       return false;
     }
     path.count();
-    direct.write(codec.encoder(), context, stream, path.date());
+    direct.write(codec.encoder(), context, stream, path);
     return true;
   }
 

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.vecraft.common.error.Warning;
+import io.vecraft.common.load.Claim;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.HeaderNames;
 import java.util.List;
@@ -17,6 +18,7 @@ public final class GrpcCall {
   private static final Metadata.Key<String> WARNING = key("x-warning");
 
   private final Call call;
+  private final Claim claim;
   private final Transport transport;
   private final String method;
   private final io.opentelemetry.context.Context trace;
@@ -27,9 +29,15 @@ public final class GrpcCall {
   private volatile boolean mayHaveWritten;
   private volatile boolean withdrawn;
 
-  GrpcCall(Call call, Transport transport, String method, io.opentelemetry.context.Context trace) {
+  GrpcCall(
+      Call call,
+      Claim claim,
+      Transport transport,
+      String method,
+      io.opentelemetry.context.Context trace) {
     this.trace = trace;
     this.call = call;
+    this.claim = claim;
     this.transport = transport;
     this.method = method;
   }
@@ -52,6 +60,10 @@ public final class GrpcCall {
     if (!headers().contains("grpc-timeout") && wanted > transport.timeoutMs()) {
       transport.timeoutMs(wanted);
     }
+  }
+
+  Claim claim() {
+    return claim;
   }
 
   Transport transport() {

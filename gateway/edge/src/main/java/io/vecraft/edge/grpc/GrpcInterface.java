@@ -21,9 +21,11 @@ import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.ArchiveServiceGrpc;
+import io.vecraft.proto.api.CallerServiceGrpc;
 import io.vecraft.proto.api.CollectionServiceGrpc;
 import io.vecraft.proto.api.ErasureServiceGrpc;
 import io.vecraft.proto.api.IdentityServiceGrpc;
+import io.vecraft.proto.api.TenantServiceGrpc;
 import io.vecraft.proto.api.VectorSearchServiceGrpc;
 import java.util.List;
 import java.util.Optional;
@@ -52,12 +54,11 @@ public final class GrpcInterface {
         List.of(
             new SearchGrpc(
                 runner, convert, services.searches(), new SearchManyGrpc(convert, services)),
-            new CallerGrpc(runner, services.callers()),
+            new CallerServiceGrpc.CallerServiceImplBase() {},
             new QueryGrpc(runner, convert, services),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),
-            new TenantGrpc(
-                runner, convert, services.writes(), services.reads(), services::tenantGrants),
+            new TenantServiceGrpc.TenantServiceImplBase() {},
             new CollectionServiceGrpc.CollectionServiceImplBase() {},
             new LineageGrpc(runner, convert, services),
             new AuditGrpc(runner, services.audit(), convert),
@@ -69,12 +70,13 @@ public final class GrpcInterface {
     return new GrpcApi(
         serve(
             services,
+            blocking,
             api.stream().map(new DeclaredMethods(runner, convert, services)::addedTo).toList()),
         Set.of(search));
   }
 
-  static GrpcService serve(Services services, List<BindableService> api) {
-    return builder(services, api, Endpoint::ofGrpcMethod)
+  static GrpcService serve(Services services, Executor blocking, List<BindableService> api) {
+    return builder(services, blocking, api, Endpoint::ofGrpcMethod)
         .addService(ProtoReflectionServiceV1.newInstance())
         .build();
   }
@@ -86,6 +88,7 @@ public final class GrpcInterface {
    */
   static GrpcServiceBuilder builder(
       Services services,
+      Executor blocking,
       List<BindableService> api,
       Function<String, Optional<Endpoint>> endpoints) {
     var builder =
@@ -95,7 +98,7 @@ public final class GrpcInterface {
             .supportedSerializationFormats(GrpcSerializationFormats.PROTO)
             .exceptionHandler((context, status, cause, trailers) ->
                 told(services.calls(), context, status, cause, trailers))
-            .intercept(new CallInterceptor(services, endpoints))
+            .intercept(new CallInterceptor(services, blocking, endpoints))
             .addService(new HealthService(services.health(), names(api)));
     api.forEach(builder::addService);
     return builder;

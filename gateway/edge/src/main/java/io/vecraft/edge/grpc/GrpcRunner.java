@@ -1,5 +1,6 @@
 package io.vecraft.edge.grpc;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.opentelemetry.context.Scope;
@@ -36,7 +37,7 @@ public final class GrpcRunner {
   }
 
   private void onOwnThread(GrpcCall call, Runnable work) {
-    blocking.execute(call.trace().wrap(work));
+    call.claim().work(blocking, call.trace().wrap(work));
   }
 
   /** A write; it may block, and when it fails in an unexpected way its outcome is unknown. */
@@ -56,8 +57,8 @@ public final class GrpcRunner {
     Staged<A> staged;
     boolean atOnce;
     try (Scope _ = call.trace().makeCurrent()) {
-      staged = prepare.apply(call);
-      atOnce = staged.atOnce();
+      staged = call.claim().during(() -> prepare.apply(call));
+      atOnce = call.claim().during(staged::atOnce);
     } catch (Throwable e) {
       fail(call, out, e);
       return;
@@ -81,7 +82,10 @@ public final class GrpcRunner {
   private <A> void answer(GrpcCall call, StreamObserver<A> out, Function<GrpcCall, A> work) {
     A answer;
     try {
-      answer = work.apply(call);
+      answer = call.claim().during(() -> work.apply(call));
+      // The message stays in memory beside its bytes, as does the request.
+      call.claim()
+          .answered(Math.max(call.claim().used(), 2L * ((MessageLite) answer).getSerializedSize()));
     } catch (Throwable e) {
       fail(call, out, e);
       return;
@@ -95,7 +99,9 @@ public final class GrpcRunner {
 
   private <A> void fail(GrpcCall call, StreamObserver<A> out, Throwable e) {
     VecraftException told = Faults.of(e, call.mayHaveWritten(), call.call().requestId());
-    traffic.error(told.code().code());
+    if (!call.claim().isAbandoned()) {
+      traffic.error(told.code().code());
+    }
     call.call().audit().failed(told);
     call.failedAt(told.sessionStamp());
     if (!cancelled(out)) {
@@ -145,6 +151,17 @@ public final class GrpcRunner {
     void fill(GrpcCall call, Sink<A> sink) throws InterruptedException;
   }
 
+  /** False if the thread was interrupted. */
+  private static <A> boolean fill(GrpcCall call, Sink<A> sink, Source<A> source) {
+    try {
+      source.fill(call, sink);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   /** A stream that is filled on a thread of its own. */
   <A> void stream(StreamObserver<A> out, Source<A> source) {
     GrpcCall call = GrpcCall.KEY.get();
@@ -153,12 +170,9 @@ public final class GrpcRunner {
         call,
         () -> {
           try {
-            source.fill(call, sink);
-            if (!cancelled(out)) {
+            if (call.claim().during(() -> fill(call, sink, source)) && !cancelled(out)) {
               out.onCompleted();
             }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
           } catch (Throwable e) {
             fail(call, out, e);
           }

@@ -1,9 +1,7 @@
 package io.vecraft.edge.grpc;
 
 import static io.vecraft.edge.grpc.ResponseMessages.fill;
-import static io.vecraft.edge.response.JournalResponses.RECORDS;
 import static io.vecraft.edge.response.LineageResponses.TAILED;
-import static io.vecraft.edge.response.LineageResponses.TRACE;
 import static io.vecraft.edge.response.ReadResponses.HISTORY;
 
 import io.grpc.stub.StreamObserver;
@@ -11,26 +9,19 @@ import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.edge.body.QueryBody;
-import io.vecraft.edge.lineage.AuditService;
 import io.vecraft.edge.lineage.Journals;
 import io.vecraft.edge.read.Reads;
-import io.vecraft.edge.response.JournalResponses;
 import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.DecidedRecord;
-import io.vecraft.proto.api.GetOperationRequest;
 import io.vecraft.proto.api.HistoryRequest;
 import io.vecraft.proto.api.HistoryResponse;
 import io.vecraft.proto.api.LineageServiceGrpc;
-import io.vecraft.proto.api.ReadPartitionRequest;
-import io.vecraft.proto.api.ReadPartitionResponse;
-import io.vecraft.proto.api.RequestTrace;
 import io.vecraft.proto.api.TailRequest;
-import io.vecraft.proto.journal.PullResponse;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code LineageService}. */
+/** The methods of {@code LineageService} that are no declared operations. */
 final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   private static final long POLL_MS = 500;
 
@@ -38,34 +29,12 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   private final Convert convert;
   private final Journals journals;
   private final Reads reads;
-  private final AuditService audit;
 
   LineageGrpc(GrpcRunner runner, Convert convert, Services services) {
     this.runner = runner;
     this.convert = convert;
     this.journals = services.journals();
     this.reads = services.reads();
-    this.audit = services.audit();
-  }
-
-  @Override
-  public void getOperation(GetOperationRequest request, StreamObserver<RequestTrace> out) {
-    runner.read(
-        out,
-        call -> {
-          Optional<String> cursor = Convert.given(request.getCursor());
-          Optional<Lineage.Page> page =
-              request.getLimit() == 0 && cursor.isEmpty()
-                  ? Optional.empty()
-                  : Optional.of(new Lineage.Page(convert.limit(request.getLimit()), cursor));
-          AuditService.Operation found =
-              audit.operation(
-                  call.call(),
-                  request.getRequestId(),
-                  cursor.isEmpty(),
-                  () -> journals.operation(call.call(), request.getRequestId(), page));
-          return fill(RequestTrace.newBuilder(), TRACE, found).build();
-        });
   }
 
   @Override
@@ -84,24 +53,6 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
           var history = new ReadResponses.History(request.getId(), answer, Map.of());
           var found = convert.found(call, history, answer.consistency(), answer.warnings());
           return fill(HistoryResponse.newBuilder(), HISTORY, found, request.getMetadataAsJson())
-              .build();
-        });
-  }
-
-  @Override
-  public void readPartition(
-      ReadPartitionRequest request, StreamObserver<ReadPartitionResponse> out) {
-    runner.read(
-        out,
-        call -> {
-          long from = Math.max(1, Convert.stamp(request.getFrom(), "from"));
-          int partition = request.getPartition();
-          PullResponse pulled =
-              journals.records(call.call(), partition, from, convert.limit(request.getLimit()));
-          var page =
-              new JournalResponses.Page(partition, pulled, journals, call.call().warnings().all());
-          return fill(
-                  ReadPartitionResponse.newBuilder(), RECORDS, page, request.getMetadataAsJson())
               .build();
         });
   }

@@ -1,6 +1,7 @@
 package io.vecraft.edge.grpc;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.read.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.FacetResult;
@@ -44,6 +45,9 @@ final class PageMessages {
   private static ScoredVector.Builder record(
       StoredRecord stored, Include include, boolean metadataAsJson) {
     RecordView record = WireReads.fromWire(stored);
+    // A struct as bytes may be twice as long as its JSON.
+    CurrentRequest.reserveForAnswer(
+        record.heapBytes() + (metadataAsJson ? 0 : record.metadata().length));
     ScoredVector.Builder scored =
         ScoredVector.newBuilder().setId(record.id()).setVersion(record.version());
     if (include.metadata() && metadataAsJson) {

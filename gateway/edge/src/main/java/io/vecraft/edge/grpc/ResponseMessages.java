@@ -68,6 +68,10 @@ final class ResponseMessages {
       name = name.substring(0, name.lastIndexOf('_'));
     }
     Object value = values.get(name);
+    // Some messages have the fields of their receipt themselves.
+    if (value == null && values.get("receipt") instanceof Map<?, ?> receipt) {
+      value = receipt.get(name);
+    }
     if (value == null) {
       throw new IllegalStateException("the response table has no row for " + field.getFullName());
     }

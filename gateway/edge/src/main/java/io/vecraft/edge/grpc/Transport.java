@@ -4,6 +4,9 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.vecraft.common.Threads;
+import io.vecraft.common.load.Claim;
+import io.vecraft.edge.limits.InFlight;
+import io.vecraft.edge.transport.ConnectionWatch;
 import java.net.InetAddress;
 
 /** What carries one call: Armeria, or the direct path. */
@@ -23,6 +26,9 @@ interface Transport {
 
   /** Runs the action when the call is over, whether it was answered or not. */
   void whenOver(Runnable action);
+
+  /** Ends the claim once the answer is sent, or the client has gone. */
+  void carry(Claim claim, InFlight inFlight);
 
   /** The general path. */
   record General(ServiceRequestContext context) implements Transport {
@@ -53,6 +59,11 @@ interface Transport {
     @Override
     public boolean mayWait() {
       return true;
+    }
+
+    @Override
+    public void carry(Claim claim, InFlight inFlight) {
+      ConnectionWatch.carry(context, claim, inFlight);
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class UnaryMethods {
   private final Services services;
+  private final Executor blocking;
   private final GrpcRunner runner;
   private final Map<String, ServerServiceDefinition.Builder> definitions = new LinkedHashMap<>();
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
@@ -37,6 +38,7 @@ public final class UnaryMethods {
    */
   public UnaryMethods(Services services, Executor blocking, BooleanSupplier closing) {
     this.services = services;
+    this.blocking = blocking;
     this.runner = new GrpcRunner(blocking, services.traffic(), closing, services.checks().limits());
   }
 
@@ -92,6 +94,7 @@ public final class UnaryMethods {
     GrpcService service =
         GrpcInterface.builder(
                 services,
+                blocking,
                 api,
                 method ->
                     Optional.ofNullable(declared.get(method))

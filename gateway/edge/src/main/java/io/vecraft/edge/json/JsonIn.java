@@ -13,6 +13,7 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.limits.Limit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +38,14 @@ public final class JsonIn implements AutoCloseable {
   private static final int SHOWN_CHARS = 200;
   private static final int FIRST_FLOATS = 512;
 
+  /** What a value becomes at least; reserved for so many at a time. */
+  private static final long VALUE_BYTES = 32;
+
+  private static final int VALUES_RESERVED = 1_024;
+
+  /** A number of a vector is kept as such, in an operation, and in a record of the journal. */
+  private static final long FLOAT_BYTES = 3L * Float.BYTES;
+
   /** Where messages of the parser begin to speak of its own settings. */
   private static final List<String> ADVICE = List.of(": enable", " (start marker", " [Source");
 
@@ -52,6 +61,7 @@ public final class JsonIn implements AutoCloseable {
   private Fields[] frames = new Fields[4];
   private long[] seen = new long[4];
   private int depth;
+  private int valuesRead;
 
   private JsonIn(byte[] body, JsonParser parser) {
     this.body = body;
@@ -119,6 +129,7 @@ public final class JsonIn implements AutoCloseable {
    * is left.
    */
   public int field() {
+    countValue();
     if (next() == JsonToken.END_OBJECT) {
       depth--;
       return -1;
@@ -148,13 +159,14 @@ public final class JsonIn implements AutoCloseable {
 
   /** Goes to the next element of the array; false at its end. */
   public boolean element() {
+    countValue();
     return next() != JsonToken.END_ARRAY;
   }
 
   /** Leaves out the elements that are left of the array; returns how many they were. */
   public int rest() {
     int left = 0;
-    while (element()) {
+    while (next() != JsonToken.END_ARRAY) {
       skip();
       left++;
     }
@@ -168,6 +180,7 @@ public final class JsonIn implements AutoCloseable {
 
   /** Goes to the next name of an object entered by {@link #openObject}; false at its end. */
   public boolean name() {
+    countValue();
     if (next() == JsonToken.END_OBJECT) {
       return false;
     }
@@ -316,7 +329,7 @@ public final class JsonIn implements AutoCloseable {
         parser instanceof BodyParsers.Utf8 bytes ? bytes.floats(max) : Optional.empty();
     if (ordinary.isPresent()) {
       next();
-      return ordinary.get();
+      return reserved(ordinary.get());
     }
     float[] values = new float[Math.min(max, FIRST_FLOATS)];
     int n = 0;
@@ -333,7 +346,18 @@ public final class JsonIn implements AutoCloseable {
       }
       values[n++] = finite(ErrorCode.INVALID_VECTOR);
     }
-    return n == values.length ? values : Arrays.copyOf(values, n);
+    return reserved(n == values.length ? values : Arrays.copyOf(values, n));
+  }
+
+  private static float[] reserved(float[] vector) {
+    CurrentRequest.reserve(FLOAT_BYTES * vector.length);
+    return vector;
+  }
+
+  private void countValue() {
+    if (++valuesRead % VALUES_RESERVED == 0) {
+      CurrentRequest.reserve(VALUE_BYTES * VALUES_RESERVED);
+    }
   }
 
   /**
@@ -356,7 +380,7 @@ public final class JsonIn implements AutoCloseable {
     }
     float[] values = new float[n];
     bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(values);
-    return values;
+    return reserved(values);
   }
 
   private ByteBuffer anyBase64() {

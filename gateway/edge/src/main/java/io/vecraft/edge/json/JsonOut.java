@@ -2,15 +2,29 @@ package io.vecraft.edge.json;
 
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.NumberOutput;
+import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpData;
+import io.vecraft.common.load.CurrentRequest;
+import io.vecraft.storage.rpc.WireBytes;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one JSON body into a buffer that becomes the answer's without a copy. The bytes are those
  * of Jackson's generator, which takes several times as long until it is compiled. The caller keeps
  * names and values in a valid order. Not safe for concurrent use.
+ *
+ * <p>A large {@linkplain #ofAnswer answer} never exists as a whole. It only refers to its further
+ * vectors and metadata, which the caller must not change, and encodes them as it is {@linkplain
+ * #send sent}.
  */
 public final class JsonOut {
   /** Of a long with its sign. */
@@ -26,6 +40,21 @@ public final class JsonOut {
 
   private static final String ESCAPES = "\"\\btnfr";
 
+  /** An answer with more bytes is large. */
+  private static final int LARGE_BYTES = 1 << 20;
+
+  /** Of a large answer, about so much is sent at a time; a smaller buffer is not reserved. */
+  private static final int PART_BYTES = 128 << 10;
+
+  /** What a {@link Late} takes; a value that is not longer is written at once. */
+  private static final int LATE_BYTES = 64;
+
+  /** A value that belongs before the byte at that position. */
+  private record Late(int at, Consumer<JsonOut> write) {}
+
+  private boolean isAnswer;
+  private @Nullable List<Late> late;
+  private long lateBytes;
   private byte[] bytes;
   private int size;
 
@@ -46,6 +75,25 @@ public final class JsonOut {
 
   public JsonOut() {
     this(512);
+  }
+
+  /** For an answer, whose memory is reserved for the {@link CurrentRequest}. */
+  public static JsonOut ofAnswer(long sizeHint) {
+    int capacity = (int) Math.min(sizeHint, LARGE_BYTES + PART_BYTES);
+    reserve(capacity);
+    var out = new JsonOut(capacity);
+    out.isAnswer = true;
+    return out;
+  }
+
+  public static JsonOut ofAnswer() {
+    return ofAnswer(512);
+  }
+
+  private static void reserve(int capacity) {
+    if (capacity > PART_BYTES) {
+      CurrentRequest.reserveForAnswer(capacity);
+    }
   }
 
   public JsonOut object() {
@@ -181,7 +229,18 @@ public final class JsonOut {
     return name(name).floats(values);
   }
 
+  /** The same for little-endian numbers of a record that is reserved already. */
+  public JsonOut floats(ByteString values) {
+    return defers(values.size())
+        ? defer(values.size(), 0, out -> out.floats(values))
+        : floats(WireBytes.floats(values));
+  }
+
   public JsonOut floats(float[] values) {
+    int held = Float.BYTES * values.length;
+    if (defers(held)) {
+      return defer(held, held, out -> out.floats(values));
+    }
     array();
     for (float value : values) {
       number(value);
@@ -198,22 +257,117 @@ public final class JsonOut {
     if (json.length == 0) {
       return object().endObject();
     }
+    if (defers(json.length)) {
+      return defer(json.length, json.length, out -> out.raw(json));
+    }
     value(json.length);
     System.arraycopy(json, 0, bytes, size, json.length);
     size += json.length;
     return this;
   }
 
+  /** The same of a record that is reserved already. */
+  public JsonOut raw(ByteString json) {
+    if (json.isEmpty()) {
+      return object().endObject();
+    }
+    if (defers(json.size())) {
+      return defer(json.size(), 0, out -> out.raw(json));
+    }
+    value(json.size());
+    json.copyTo(bytes, size);
+    size += json.size();
+    return this;
+  }
+
+  private boolean defers(int length) {
+    return isLarge() && length > LATE_BYTES;
+  }
+
+  /**
+   * Notes a value for later.
+   *
+   * @param held bytes that it keeps in memory
+   * @param unreserved those of them that may be a copy
+   */
+  private JsonOut defer(int held, int unreserved, Consumer<JsonOut> write) {
+    CurrentRequest.reserveForAnswer(LATE_BYTES + (long) unreserved);
+    value(0);
+    if (late == null) {
+      late = new ArrayList<>();
+    }
+    late.add(new Late(size, write));
+    lateBytes += LATE_BYTES + held;
+    return this;
+  }
+
+  /** Whether it is an answer that is to be {@linkplain #send sent} in parts. */
+  public boolean isLarge() {
+    return isAnswer && size > LARGE_BYTES;
+  }
+
+  /** The memory that it holds until it is sent. */
+  public long heldBytes() {
+    return bytes.length + lateBytes + 3L * PART_BYTES;
+  }
+
+  /** Encodes the body part by part, for as long as they are taken; returns whether all were. */
+  public boolean send(Predicate<HttpData> taken) {
+    endAll();
+    var part = new JsonOut(2 * PART_BYTES);
+    Iterator<Late> values = late == null ? Collections.emptyIterator() : late.iterator();
+    Late next = values.hasNext() ? values.next() : null;
+    int at = 0;
+    while (at < size || next != null) {
+      if (next != null && next.at == at) {
+        part.afterValue = false;
+        next.write.accept(part);
+        next = values.hasNext() ? values.next() : null;
+      } else {
+        int length = Math.min((next == null ? size : next.at) - at, PART_BYTES);
+        part.append(bytes, at, length);
+        at += length;
+      }
+      if (part.size >= PART_BYTES || (at == size && next == null)) {
+        if (!taken.test(HttpData.wrap(Arrays.copyOf(part.bytes, part.size)))) {
+          return false;
+        }
+        part.size = 0;
+      }
+    }
+    return true;
+  }
+
+  private void append(byte[] more, int from, int length) {
+    room(length);
+    System.arraycopy(more, from, bytes, size, length);
+    size += length;
+  }
+
   /** The body; open objects and arrays are ended. Nothing may be written any more. */
   public HttpData data() {
-    endAll();
+    complete();
     return HttpData.wrap(bytes, 0, size);
   }
 
   /** The body as bytes of its own. */
   public byte[] bytes() {
-    endAll();
+    complete();
     return Arrays.copyOf(bytes, size);
+  }
+
+  private void complete() {
+    endAll();
+    if (late != null) {
+      JsonOut whole = ofAnswer(size);
+      send(part -> {
+        whole.append(part.array(), 0, part.length());
+        return true;
+      });
+      bytes = whole.bytes;
+      size = whole.size;
+      late = null;
+    }
   }
 
   /** The body as text; for events and tests. */
@@ -279,7 +433,11 @@ public final class JsonOut {
 
   private void room(int more) {
     if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, more)));
+      int capacity = Math.max(2 * bytes.length, Math.addExact(size, more));
+      if (isAnswer) {
+        reserve(capacity);
+      }
+      bytes = Arrays.copyOf(bytes, capacity);
     }
   }
 }

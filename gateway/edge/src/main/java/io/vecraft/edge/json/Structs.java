@@ -9,6 +9,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -80,6 +81,7 @@ public final class Structs {
     if (json.length == 0) {
       return Struct.getDefaultInstance();
     }
+    CurrentRequest.reserveForAnswer(JsonValues.bytesAsMessages(json));
     try (JsonParser parser = JSON.createParser(json)) {
       parser.nextToken();
       return object(parser);

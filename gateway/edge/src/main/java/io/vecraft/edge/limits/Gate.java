@@ -1,6 +1,5 @@
 package io.vecraft.edge.limits;
 
-import io.vecraft.common.Idleness;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Share;
@@ -46,7 +45,6 @@ public final class Gate {
 
   /** The same; unless it is noticed, {@link #takeUsed} does not report it. */
   public Place enter(Share share, long n, boolean noticed) {
-    Idleness.PROCESS.noticeWork();
     var place = new Place(share, noticed);
     place.grow(n);
     return place;

@@ -1,5 +1,12 @@
 package io.vecraft.edge.limits;
 
+import io.vecraft.common.Deadline;
+import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
+import io.vecraft.common.load.Claim;
+import io.vecraft.coordinator.Share;
+import java.util.concurrent.atomic.LongAdder;
+
 /**
  * Counts of what is going on at the same time, each bounded by its limit; beyond it {@code
  * back_pressure}. Safe for concurrent use.
@@ -9,8 +16,14 @@ public final class InFlight {
   private final Gate embeddings;
   private final Gate bytes;
   private final Gate subscriptions;
+  private final Idleness idleness;
+  private final long bodyBytesMax;
+  private final long stallSeconds;
+  private final Admission admission = Admission.ofProcess();
+  private final LongAdder stalls = new LongAdder();
 
-  public InFlight(Limits limits) {
+  public InFlight(Limits limits, Idleness idleness) {
+    this.idleness = idleness;
     long most = limits.get(Limit.IN_FLIGHT_REQUESTS);
     requests = gate(limits, Limit.IN_FLIGHT_REQUESTS);
     embeddings =
@@ -20,6 +33,40 @@ public final class InFlight {
             "half of " + Limit.IN_FLIGHT_REQUESTS.flag());
     bytes = gate(limits, Limit.IN_FLIGHT_BYTES);
     subscriptions = gate(limits, Limit.SUBSCRIPTIONS);
+    bodyBytesMax = limits.get(Limit.IN_FLIGHT_BYTES);
+    // A short limit for tails was never one for other answers.
+    stallSeconds =
+        Math.ceilDiv(
+            Math.max(limits.get(Limit.TAIL_STALL_MS), Limit.TAIL_STALL_MS.byDefault()), 1_000);
+  }
+
+  /** The memory and the cores that requests share. */
+  public Admission admission() {
+    return admission;
+  }
+
+  /** For how long a client may take nothing of an answer. */
+  public long stallSeconds() {
+    return stallSeconds;
+  }
+
+  /** A client was cut off because it sent or read too slowly. */
+  public void countStall() {
+    stalls.increment();
+  }
+
+  public long stalls() {
+    return stalls.sum();
+  }
+
+  /**
+   * Counts a request until its place is closed, and wakes a server that rests.
+   *
+   * @param polled whether it belongs to monitoring, which does not make the server busy
+   */
+  public Gate.Place begin(Share share, boolean polled) {
+    idleness.noticeWork();
+    return requests.enter(share, 1, !polled);
   }
 
   /** Requests that have begun and not ended. */
@@ -35,9 +82,14 @@ public final class InFlight {
     return embeddings;
   }
 
+  /** The body of a request, of which nothing has arrived yet. */
+  public HeldBody body(Share share, Claim claim, Deadline deadline) {
+    return new HeldBody(claim, deadline, bytes.enter(share, 0), bodyBytesMax);
+  }
+
   /** Bytes of request bodies that are held. */
-  public Gate bytes() {
-    return bytes;
+  public long bodyBytes() {
+    return bytes.taken();
   }
 
   /** Tails and watches. */

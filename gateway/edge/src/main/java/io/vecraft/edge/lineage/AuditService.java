@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Cost;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.append.AuditPartition;
 import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.edge.audit.AuditExport;
@@ -37,6 +39,9 @@ import java.util.function.Supplier;
 
 /** Questions to the audit log, for REST and gRPC alike. Calls block. Safe for concurrent use. */
 public final class AuditService {
+  /** A line is read, joined with others, and encoded. */
+  private static final int LINE_COPIES = 3;
+
   private static final long PAGE_CHARS = 2 << 20;
   private static final int VALUE_CHARS_MAX = 1_024;
   private static final int READS_MAX = 1_000;
@@ -94,7 +99,10 @@ public final class AuditService {
                 parameters.apply("cursor"),
                 call.deadline())
             : open(call, parameters, AuditKind.AUDIT_READ);
-    return new Page(collect(scan, call, call.deadline(), limit, line -> true), scan.cursor());
+    CurrentRequest.takeTurn(Cost.ofRecords(limit, false, "audit"), call.deadline());
+    List<String> lines = collect(scan, call, call.deadline(), limit, _ -> true);
+    CurrentRequest.reserve(LINE_COPIES * lines.stream().mapToLong(String::length).sum());
+    return new Page(lines, scan.cursor());
   }
 
   private static List<String> collect(
@@ -154,6 +162,8 @@ public final class AuditService {
     public List<AuditScan.Event> next() {
       List<AuditScan.Event> lines = next.get();
       calls.requireValid(call);
+      CurrentRequest.keep(
+          LINE_COPIES * lines.stream().mapToLong(event -> event.line().length()).sum());
       return lines;
     }
 

@@ -3,6 +3,8 @@ package io.vecraft.edge.lineage;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Cost;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.lineage.Lineage;
@@ -64,6 +66,7 @@ public final class Journals {
     Predicate<Lineage.DecidedOperation> visible =
         o ->
             mayRead.test(o.collection(), o.tenant()) && tenant.map(o.tenant()::equals).orElse(true);
+    CurrentRequest.takeTurn(Cost.of(Cost.Weight.LIGHT, "operation"), call.deadline());
     Lineage.RequestTrace trace =
         page.map(wanted -> lineage.operation(requestId, visible, wanted))
             .orElseGet(() -> lineage.operation(requestId, visible));
@@ -132,6 +135,7 @@ public final class Journals {
     if (!catalog.get().partitionsWanted().all().contains(partition)) {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no partition " + partition, "partition");
     }
+    CurrentRequest.takeTurn(Cost.ofRecords(limit, true, "journal"), call.deadline());
     PullResponse page = lineage.records(partition, from, limit);
     call.audit()
         .shows(

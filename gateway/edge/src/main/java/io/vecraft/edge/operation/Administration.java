@@ -7,12 +7,15 @@ import java.util.stream.Stream;
 public final class Administration {
   public static final List<Operation> ALL =
       Stream.of(
+              TenantOperations.ALL,
               CollectionOperations.ALL,
               ErasureOperations.ALL,
               IdentityOperations.ALL,
               ClusterOperations.ALL,
               ArchiveOperations.ALL,
-              CredentialOperations.ALL)
+              CredentialOperations.ALL,
+              CallerOperations.ALL,
+              LineageOperations.ALL)
           .flatMap(List::stream)
           .toList();
 

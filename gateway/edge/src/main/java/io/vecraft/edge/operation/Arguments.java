@@ -1,9 +1,11 @@
 package io.vecraft.edge.operation;
 
 import com.google.protobuf.Message;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
 import java.util.Optional;
@@ -28,6 +30,24 @@ public interface Arguments {
 
   /** A query parameter, or the field of that name. */
   Optional<String> text(String name);
+
+  /** The collection of the path. A message that names none means the default collection. */
+  String collectionOrDefault();
+
+  /** The number of the partition of the path. */
+  int partition();
+
+  /** Whether the query has this parameter, or the message a value in this field. */
+  boolean has(String name);
+
+  /** A query parameter or a field that is a whole number; 0 if it is absent. */
+  long number(String name);
+
+  /** How fresh a read has to be. */
+  ReadParams read();
+
+  /** Finds a call by the name that it has in the protocol of this request. */
+  Optional<Endpoint> endpointNamed(String name);
 
   boolean flag(String name);
 

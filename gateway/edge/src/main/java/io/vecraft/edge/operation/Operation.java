@@ -24,6 +24,7 @@ public final class Operation {
   private List<String> query = List.of();
   private Optional<Supplier<Table<?>>> request = Optional.empty();
   private boolean needsBody;
+  private boolean isRead;
   private Optional<Work<?>> work = Optional.empty();
 
   /**
@@ -40,6 +41,7 @@ public final class Operation {
    */
   Operation(String route, Endpoint endpoint, String id, String summary) {
     this.route = route;
+    this.isRead = route.startsWith("GET ");
     this.endpoint = endpoint;
     this.id = id;
     this.summary = summary;
@@ -64,6 +66,12 @@ public final class Operation {
 
   Operation onlyRest() {
     grpcMethod = Optional.empty();
+    return this;
+  }
+
+  /** Marks an operation that changes nothing, although its method is not GET. */
+  Operation onlyReads() {
+    isRead = true;
     return this;
   }
 
@@ -121,6 +129,10 @@ public final class Operation {
 
   public Optional<Table<?>> request() {
     return request.map(Supplier::get);
+  }
+
+  public boolean isRead() {
+    return isRead;
   }
 
   public boolean needsBody() {

@@ -1,4 +1,7 @@
-/** The administrative operations, each declared once for REST, gRPC and the OpenAPI document. */
+/**
+ * The operations on everything but records, each declared once for REST, gRPC and the OpenAPI
+ * document.
+ */
 @NullMarked
 package io.vecraft.edge.operation;
 

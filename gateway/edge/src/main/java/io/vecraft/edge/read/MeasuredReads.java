@@ -105,7 +105,7 @@ public final class MeasuredReads implements QueryProcessor {
       answered(options, ((Read.Answer) answer).consistency());
       return answer;
     } catch (VecraftException e) {
-      if (options.asOf().isEmpty()) {
+      if (options.asOf().isEmpty() && !options.deadline().abandoned().getAsBoolean()) {
         failed(options, e.code());
       }
       throw e;

@@ -211,6 +211,6 @@ public final class ReadResponses {
               + record.metadata().length
               + (long) FLOAT_CHARS * record.vector().length * (1 + record.passages().size());
     }
-    return new JsonOut(Math.toIntExact(size));
+    return JsonOut.ofAnswer(size);
   }
 }

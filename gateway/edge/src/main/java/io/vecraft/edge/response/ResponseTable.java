@@ -190,7 +190,7 @@ public final class ResponseTable<T> {
   }
 
   public JsonOut json(T source) {
-    return write(new JsonOut(), source);
+    return write(JsonOut.ofAnswer(), source);
   }
 
   private void writeFields(JsonOut out, T source) {

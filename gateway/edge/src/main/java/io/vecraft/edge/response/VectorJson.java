@@ -3,7 +3,6 @@ package io.vecraft.edge.response;
 import com.google.common.primitives.Floats;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.proto.journal.NamedVector;
-import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
 
 /** Named vectors as JSON. */
@@ -22,10 +21,10 @@ public final class VectorJson {
             .endObject();
       } else if (vector.getMultiCount() > 0) {
         out.array();
-        vector.getMultiList().forEach(row -> out.floats(WireBytes.floats(row)));
+        vector.getMultiList().forEach(out::floats);
         out.endArray();
       } else {
-        out.floats(WireBytes.floats(vector.getDense()));
+        out.floats(vector.getDense());
       }
     }
     out.endObject();

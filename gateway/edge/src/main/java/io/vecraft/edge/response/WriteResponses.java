@@ -16,6 +16,7 @@ import io.vecraft.coordinator.request.ItemResult;
 import io.vecraft.coordinator.request.ItemResult.Outcome;
 import io.vecraft.edge.body.Schemas;
 import java.util.List;
+import java.util.Optional;
 
 /** The responses to writes of records. */
 public final class WriteResponses {
@@ -79,7 +80,10 @@ public final class WriteResponses {
           .keyword("title", "By ids");
 
   public static final ResponseTable<Written<FilterAnswer>> DELETED_BY_FILTER =
-      byFilter("", "deleted", COUNT).keyword("title", "By filter");
+      byFilter("", "deleted", COUNT)
+          .keyword("title", "By filter")
+          .messageField("accepted", _ -> Optional.empty())
+          .messageField("results", _ -> List.of());
 
   public static final ResponseTable<Written<FilterAnswer>> PATCHED_BY_FILTER =
       byFilter(

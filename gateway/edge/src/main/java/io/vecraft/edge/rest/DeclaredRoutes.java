@@ -2,12 +2,15 @@ package io.vecraft.edge.rest;
 
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.HttpMethod;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.HeaderNames;
+import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.operation.Arguments;
 import io.vecraft.edge.operation.Operation;
+import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
 import java.util.List;
@@ -17,10 +20,8 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** Serves the declared operations over REST. */
-final class DeclaredRoutes {
-  private DeclaredRoutes() {}
-
-  static Route of(Operation operation, Services services, Bodies bodies) {
+record DeclaredRoutes(Services services, Bodies bodies, OperationIds ids) {
+  Route of(Operation operation) {
     String[] route = operation.route().split(" ", 2);
     List<String> names =
         Stream.of(route[1].split("/", -1))
@@ -31,20 +32,28 @@ final class DeclaredRoutes {
         HttpMethod.valueOf(route[0]),
         route[1],
         operation.endpoint(),
-        (x, json) -> answer(operation.work(), new Request(x, names, json, bodies, services)),
+        (x, json) -> answer(operation.work(), new Request(x, names, json, bodies, services, ids)),
         operation.query().toArray(String[]::new));
   }
 
   private static <T> Answer answer(Operation.Work<T> work, Request request) {
     T result = work.run().apply(request);
     Answer answer = Answer.json(work.status().applyAsInt(result), work.table().get(), result);
-    return result instanceof Written<?> written
-        ? answer.header(HeaderNames.SESSION_TOKEN, written.sessionToken())
-        : answer;
+    return switch (result) {
+      case Written<?> written -> answer.header(HeaderNames.SESSION_TOKEN, written.sessionToken());
+      case Found<?> found ->
+          Writers.withFreshness(answer, found.consistency(), found.sessionToken());
+      default -> answer;
+    };
   }
 
   private record Request(
-      Exchange exchange, List<String> names, byte[] bytes, Bodies bodies, Services services)
+      Exchange exchange,
+      List<String> names,
+      byte[] bytes,
+      Bodies bodies,
+      Services services,
+      OperationIds ids)
       implements Arguments {
     @Override
     public Call call() {
@@ -59,6 +68,36 @@ final class DeclaredRoutes {
     @Override
     public Optional<String> text(String name) {
       return exchange.queryText(name);
+    }
+
+    @Override
+    public String collectionOrDefault() {
+      return path(0, "collection", services.checks()::collection);
+    }
+
+    @Override
+    public int partition() {
+      return Checks.partition(exchange.parameter(0));
+    }
+
+    @Override
+    public boolean has(String name) {
+      return text(name).isPresent();
+    }
+
+    @Override
+    public long number(String name) {
+      return exchange.queryNumber(name).orElse(0L);
+    }
+
+    @Override
+    public ReadParams read() {
+      return exchange.read();
+    }
+
+    @Override
+    public Optional<Endpoint> endpointNamed(String name) {
+      return ids.endpoint(name);
     }
 
     @Override

@@ -2,14 +2,17 @@ package io.vecraft.edge.rest;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.vecraft.common.load.Claim;
+import io.vecraft.edge.transport.ConnectionWatch;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -49,10 +52,14 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
     this.path = path;
   }
 
-  /** Counts the requests on the general path whose response is not written yet. */
+  /**
+   * Counts the requests on the general path whose response is not written yet. It also sends a head
+   * together with its body, which Armeria offers only once the head is written.
+   */
   private static final class Responses extends ChannelOutboundHandlerAdapter {
     private boolean installed;
     private int pending;
+    private boolean onlyHead;
 
     /** Called for a request before Armeria sees it. */
     void expect(ChannelPipeline pipeline) {
@@ -69,7 +76,23 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
       if (message instanceof LastHttpContent) {
         pending--;
       }
-      var unused = context.write(message, promise);
+      onlyHead =
+          message instanceof HttpResponse head
+              && !(message instanceof LastHttpContent)
+              && head.headers().contains(HttpHeaderNames.CONTENT_LENGTH);
+      if (onlyHead) {
+        var unused = context.write(message);
+        promise.trySuccess();
+      } else {
+        var unused = context.write(message, promise);
+      }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+      if (!onlyHead) {
+        context.flush();
+      }
     }
   }
 
@@ -187,14 +210,24 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
     if (!(context.channel().remoteAddress() instanceof InetSocketAddress client)) {
       return false;
     }
-    Optional<Answer> answer = path.answer(match, head.headers(), client.getAddress(), body);
-    if (answer.isPresent()) {
-      written =
-          context
-              .writeAndFlush(answer.get().http1(context.alloc(), path.date()))
-              .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    Claim claim = path.inFlight().admission().open();
+    Optional<Answer> answer = path.answer(match, head.headers(), client.getAddress(), body, claim);
+    if (answer.isEmpty()) {
+      claim.end();
+      return false;
     }
-    return answer.isPresent();
+    ConnectionWatch watch = ConnectionWatch.of(context.channel(), path.inFlight());
+    watch.begin(claim);
+    written =
+        context
+            .writeAndFlush(answer.get().http1(context.alloc(), path.date()))
+            .addListener(sent -> {
+              watch.end(claim);
+              if (!sent.isSuccess()) {
+                var unused = context.channel().close();
+              }
+            });
+    return true;
   }
 
   private void leave(ChannelHandlerContext context, ByteBuf bytes) {

@@ -8,6 +8,8 @@ import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Claim;
+import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.metrics.Metrics;
 import java.net.InetAddress;
@@ -122,6 +124,10 @@ public final class DirectPath {
     return undecorated.test(headers);
   }
 
+  public InFlight inFlight() {
+    return service.tools().traffic().inFlight();
+  }
+
   /** Counts an answer of gRPC's direct path. */
   public void count() {
     answered.run();
@@ -129,13 +135,13 @@ public final class DirectPath {
 
   /** The answer to a request of a {@link #route}; empty if it has to take the general path. */
   Optional<Answer> answer(
-      Router.Match match, RequestHeaders headers, InetAddress client, byte[] body) {
+      Router.Match match, RequestHeaders headers, InetAddress client, byte[] body, Claim claim) {
     if (!undecorated.test(headers)) {
       return Optional.empty();
     }
     var handler = (Route.Handler.Staged) match.route().handler();
     Optional<Answer> answer =
-        new RestCall(service.tools(), headers).atOnce(match, handler, client, body);
+        new RestCall(service.tools(), headers, claim).atOnce(match, handler, client, body);
     if (answer.isPresent()) {
       answered.run();
     }

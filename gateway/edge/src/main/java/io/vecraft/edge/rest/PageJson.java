@@ -16,7 +16,6 @@ import io.vecraft.proto.storage.FoundPassage;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.WireFilters;
-import io.vecraft.storage.rpc.WireBytes;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -52,7 +51,7 @@ final class PageJson {
         size += (long) FLOAT_CHARS * record.getVector().size() / Float.BYTES;
       }
     }
-    return new JsonOut(Math.toIntExact(size));
+    return JsonOut.ofAnswer(size);
   }
 
   /** The fields {@code results}, {@code facets}, {@code total} and {@code next_id}. */
@@ -78,7 +77,7 @@ final class PageJson {
         value(out.name("order_value"), hit.getOrderValue());
       }
       if (include.metadata()) {
-        out.name(METADATA).raw(record.getMetadata().toByteArray());
+        out.name(METADATA).raw(record.getMetadata());
       }
       if (hit.getHighlightsCount() > 0) {
         highlights(out.name("highlights"), hit);
@@ -88,7 +87,7 @@ final class PageJson {
       }
       if (include.vector()) {
         if (!record.getVector().isEmpty()) {
-          out.floats("vector", WireBytes.floats(record.getVector()));
+          out.name("vector").floats(record.getVector());
         }
         Writers.vectors(out, record.getVectorsList());
       }
@@ -125,7 +124,7 @@ final class PageJson {
       column(out, "order_values", hits, hit -> value(out, hit.getOrderValue()));
     }
     if (include.metadata()) {
-      column(out, "metadata", hits, hit -> out.raw(hit.getRecord().getMetadata().toByteArray()));
+      column(out, "metadata", hits, hit -> out.raw(hit.getRecord().getMetadata()));
     }
     if (hits.stream().anyMatch(hit -> hit.getHighlightsCount() > 0)) {
       column(out, "highlights", hits, hit -> highlights(out, hit));
@@ -157,7 +156,7 @@ final class PageJson {
     if (record.getVector().isEmpty()) {
       out.nothing();
     } else {
-      out.floats(WireBytes.floats(record.getVector()));
+      out.floats(record.getVector());
     }
   }
 

@@ -222,7 +222,11 @@ final class RecordRoutes {
         callers.names(x.call()).of(answer.versions().stream().map(VersionView::principal));
     var history = new ReadResponses.History(params.id(), answer, names);
     return writers.read(
-        new JsonOut(), ReadResponses.HISTORY, history, answer.consistency(), answer.warnings());
+        JsonOut.ofAnswer(),
+        ReadResponses.HISTORY,
+        history,
+        answer.consistency(),
+        answer.warnings());
   }
 
   private Answer patch(Exchange x, byte[] body) {

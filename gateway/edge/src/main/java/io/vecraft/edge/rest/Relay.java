@@ -10,7 +10,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Share;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.call.Call;
@@ -78,10 +78,6 @@ public final class Relay {
     return request.call().principal();
   }
 
-  public Share share() {
-    return request.call().share();
-  }
-
   public String requestId() {
     return request.call().requestId();
   }
@@ -129,7 +125,10 @@ public final class Relay {
           run(route, new Exchange(call, headers, match.parameters(), QueryParams.of()), body);
       call.permit().requireChecked();
       status = answer.status();
-      return answer.whole().content().array();
+      byte[] json = answer.whole().content().array();
+      // The other protocol reads it, and writes it into its own message.
+      CurrentRequest.reserveForAnswer(2L * json.length);
+      return json;
     } catch (RuntimeException thrown) {
       VecraftException e = Faults.of(thrown, route.writes(), id);
       if (call != null) {

@@ -13,6 +13,7 @@ import io.opentelemetry.context.Scope;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Claim;
 import io.vecraft.coordinator.Share;
 import io.vecraft.coordinator.request.RequestIds;
 import io.vecraft.edge.auth.Endpoint;
@@ -21,6 +22,7 @@ import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.limits.Gate;
+import io.vecraft.edge.limits.HeldBody;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.LoginLimit;
 import java.net.InetAddress;
@@ -39,10 +41,14 @@ import org.jspecify.annotations.Nullable;
  * the bytes of its body until its handler has ended, since they are in memory as long.
  */
 final class RestCall {
+  /** Status in logs and metrics of a request whose client has gone. */
+  static final int CLIENT_GONE = 499;
+
   private static final String JSON = "application/json";
 
   private final RestService.Tools tools;
   private final RequestHeaders headers;
+  private final Claim claim;
   private final long start = System.nanoTime();
   private final Context trace;
   private final AtomicBoolean answered = new AtomicBoolean();
@@ -55,13 +61,14 @@ final class RestCall {
   private boolean login;
   private long loginBytes;
   private volatile Gate.@Nullable Place place;
-  private volatile Gate.@Nullable Place heldBytes;
+  private volatile @Nullable HeldBody heldBody;
   private @Nullable Call session;
   private volatile @Nullable Call admitted;
   private volatile boolean awaitsBody;
   private volatile boolean handlerBegan;
 
-  RestCall(RestService.Tools tools, RequestHeaders headers) {
+  RestCall(RestService.Tools tools, RequestHeaders headers, Claim claim) {
+    this.claim = claim;
     this.tools = tools;
     this.headers = headers;
     this.trace = tools.traffic().began(headers);
@@ -87,15 +94,19 @@ final class RestCall {
     write = route.writes();
     login = route.endpoint() == Endpoint.LOGIN;
     timeoutMs = tools.dialect().timeoutMs(query, tools.calls().timeoutMs(headers));
-    Deadline deadline = Deadline.afterMillis(timeoutMs);
+    Deadline deadline = claim.deadline(timeoutMs);
     Call call = tools.calls().call(route.endpoint(), headers, requestId, deadline, client);
     principal = call.principal().name();
     admitted = call;
     Share share = call.share();
-    heldBytes = tools.traffic().inFlight().bytes().enter(share, 0);
+    claim.countTo(share.customer());
+    if (write || route.endpoint().isPublic()) {
+      claim.commit();
+    }
+    heldBody = tools.traffic().inFlight().body(share, claim, deadline);
     if (!route.endpoint().isPublic()) {
       // Health and metrics are needed most when there are too many requests.
-      place = tools.traffic().inFlight().requests().enter(share, 1, !route.endpoint().isPolled());
+      place = tools.traffic().inFlight().begin(share, route.endpoint().isPolled());
       session = call;
     }
     return new Exchange(
@@ -119,11 +130,16 @@ final class RestCall {
       try {
         identify();
         Exchange exchange = admit(match, null, client);
-        admitBody(body.length);
+        checkBody(body.length);
+        hold(body.length);
         exchange.noteBody(body);
-        Route.Prepared prepared = handler.prepare(exchange, body);
-        if (prepared.atOnce()) {
-          return Optional.of(handled(prepared.run()));
+        Optional<Answer> answer =
+            claim.during(() -> {
+              Route.Prepared prepared = handler.prepare(exchange, body);
+              return prepared.atOnce() ? Optional.of(prepared.run()) : Optional.empty();
+            });
+        if (answer.isPresent()) {
+          return Optional.of(handled(answer.get()));
         }
         withdraw(exchange.call());
         return Optional.empty();
@@ -141,17 +157,14 @@ final class RestCall {
   }
 
   /**
-   * Lets the body in, or throws.
+   * Refuses a body by its headers.
    *
-   * @param length negative if it is not known; then each part has to be {@link #hold held}
+   * @param length negative if it is not known
    */
-  void admitBody(long length) {
+  void checkBody(long length) {
     checkMediaType();
     if (length > tools.limits().get(Limit.BODY_BYTES)) {
       throw tools.bodyTooLarge();
-    }
-    if (length >= 0) {
-      hold(length);
     }
   }
 
@@ -162,7 +175,11 @@ final class RestCall {
       LoginLimit.check(loginBytes);
       return;
     }
-    Objects.requireNonNull(heldBytes, "the request is not admitted").grow(bytes);
+    heldBody().grow(bytes);
+  }
+
+  private HeldBody heldBody() {
+    return Objects.requireNonNull(heldBody, "the request is not admitted");
   }
 
   private void checkMediaType() {
@@ -198,14 +215,18 @@ final class RestCall {
     }
   }
 
-  /** From now on a failure of a write leaves its outcome unknown. */
+  /**
+   * Waits for the turn of a large body. After that, a failure of a write has an unknown outcome.
+   */
   void handlerBegins() {
+    heldBody().takeTurn(routeName);
     handlerBegan = true;
   }
 
   /** Makes it a write, because its handler calls a route that is one. */
   void relaysWrite() {
     write = true;
+    claim.commit();
   }
 
   /** Whether it changes something. */
@@ -230,6 +251,13 @@ final class RestCall {
       }
     }
     end(answer.status());
+    return held(answer);
+  }
+
+  /** The body of the request stays in memory with the context of its connection. */
+  private Answer held(Answer answer) {
+    HeldBody body = heldBody;
+    claim.answered(answer.heldBytes() + (body == null ? 0 : body.bytes()));
     return answer.header(HeaderNames.REQUEST_ID, requestId);
   }
 
@@ -245,9 +273,13 @@ final class RestCall {
     if (e.sessionStamp() > 0) {
       answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(e.sessionStamp()));
     }
-    tools.traffic().error(e.code().code());
-    end(answer.status());
-    return answer.header(HeaderNames.REQUEST_ID, requestId);
+    if (claim.isAbandoned()) {
+      end(CLIENT_GONE);
+    } else {
+      tools.traffic().error(e.code().code());
+      end(answer.status());
+    }
+    return held(answer);
   }
 
   private Answer error(VecraftException e) {
@@ -302,7 +334,7 @@ final class RestCall {
   }
 
   private void releaseBody() {
-    Optional.ofNullable(heldBytes).ifPresent(Gate.Place::close);
+    Optional.ofNullable(heldBody).ifPresent(HeldBody::close);
   }
 
   private void leave() {

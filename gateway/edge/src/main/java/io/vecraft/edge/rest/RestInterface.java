@@ -1,10 +1,8 @@
 package io.vecraft.edge.rest;
 
-import io.vecraft.edge.body.AccessCheckBody;
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.DeleteBody;
-import io.vecraft.edge.body.JournalBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.SearchBody;
@@ -51,24 +49,13 @@ public final class RestInterface {
                 writers)
             .routes());
 
-    routes.addAll(
-        new LineageRoutes(
-                services.audit(),
-                services.journals(),
-                new JournalBody(bodies),
-                tails,
-                services.checks())
-            .routes());
+    routes.add(new JournalTailRoute(services.journals(), tails, services.checks()).route());
 
     routes.addAll(new AuditRoutes(services, tails).routes());
-    routes.addAll(
-        new CallerRoutes(new AccessCheckBody(bodies), services.callers(), routes).routes());
-
-    routes.addAll(new TenantRoutes(services, writers).routes());
 
     routes.addAll(new SystemRoutes(services.health(), services.metrics()).routes());
-    Administration.ALL.forEach(
-        operation -> routes.add(DeclaredRoutes.of(operation, services, bodies)));
+    var declared = new DeclaredRoutes(services, bodies, new OperationIds(routes));
+    Administration.ALL.forEach(operation -> routes.add(declared.of(operation)));
     return new RestService(
         List.copyOf(routes),
         services.calls(),

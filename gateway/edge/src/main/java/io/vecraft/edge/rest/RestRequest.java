@@ -1,9 +1,9 @@
 package io.vecraft.edge.rest;
 
-import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -12,7 +12,11 @@ import io.opentelemetry.context.Scope;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Claim;
 import io.vecraft.edge.call.HeaderNames;
+import io.vecraft.edge.limits.HeldBody;
+import io.vecraft.edge.transport.BodyReader;
+import io.vecraft.edge.transport.ConnectionWatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,28 +32,25 @@ final class RestRequest {
   /** How long after its deadline a request that does not answer is answered for. */
   private static final long GRACE_MS = 1_000;
 
-  /** A larger body is no work for the thread that serves a connection. */
-  private static final int INLINE_BYTES = 256 << 10;
-
-  /** Status in logs and metrics of a stream that its reader broke off. */
-  private static final int CLIENT_GONE = 499;
-
   private static final byte[] NO_BODY = new byte[0];
 
   private final RestService.Tools tools;
   private final ServiceRequestContext context;
   private final HttpRequest request;
+  private final Claim claim;
   private final RestCall call;
 
   RestRequest(RestService.Tools tools, ServiceRequestContext context, HttpRequest request) {
     this.tools = tools;
     this.context = context;
     this.request = request;
-    this.call = new RestCall(tools, request.headers());
+    this.claim = tools.traffic().inFlight().admission().open();
+    this.call = new RestCall(tools, request.headers(), claim);
   }
 
   HttpResponse serve(Router router) {
     context.setAttr(KEY, call);
+    ConnectionWatch.carry(context, claim, tools.traffic().inFlight());
     try (Scope _ = call.trace().makeCurrent()) {
       call.identify();
       return begin(router);
@@ -84,28 +85,25 @@ final class RestRequest {
   }
 
   private HttpResponse withBody(
-      Route route,
-      Exchange exchange,
-      @Nullable AggregatedHttpRequest body,
-      @Nullable Throwable failure) {
+      Route route, Exchange exchange, byte @Nullable [] body, @Nullable Throwable failure) {
     if (failure != null || body == null) {
       return failed(failure == null ? new IllegalStateException("no body") : failure);
     }
     call.awaitsBody(false);
     try (Scope _ = call.trace().makeCurrent()) {
-      return run(route, exchange, body.content().array());
+      return run(route, exchange, body);
     } catch (Throwable e) {
       return failed(e);
     }
   }
 
   /** The whole body; its bytes are counted as long as the request runs. */
-  private CompletableFuture<AggregatedHttpRequest> body() {
+  private CompletableFuture<byte[]> body() {
     long length = request.headers().contentLength();
-    call.admitBody(length);
-    return length >= 0
-        ? request.aggregate()
-        : request.peekData(data -> call.hold(data.length())).aggregate();
+    call.checkBody(length);
+    return new BodyReader(
+            context.eventLoop(), tools.traffic().inFlight(), (_, _) -> length, call::hold)
+        .read(request);
   }
 
   private HttpResponse run(Route route, Exchange exchange, byte[] body) {
@@ -118,12 +116,14 @@ final class RestRequest {
   }
 
   private HttpResponse staged(Route.Handler.Staged handler, Exchange exchange, byte[] body) {
-    if (body.length > INLINE_BYTES) {
+    if (body.length > HeldBody.SMALL_BYTES) {
       return onOwnThread(() -> handler.prepare(exchange, body).run());
     }
     try {
-      Route.Prepared prepared = handler.prepare(exchange, body);
-      return prepared.atOnce() ? handled(prepared.run()) : onOwnThread(prepared::run);
+      Route.Prepared prepared = claim.during(() -> handler.prepare(exchange, body));
+      return claim.during(prepared::atOnce)
+          ? call.handled(claim.during(prepared::run)).response()
+          : onOwnThread(prepared::run);
     } catch (Throwable e) {
       return failed(e);
     }
@@ -131,26 +131,41 @@ final class RestRequest {
 
   private HttpResponse onOwnThread(Supplier<Answer> handler) {
     var response = new CompletableFuture<HttpResponse>();
-    tools
-        .blocking()
-        .execute(() -> {
-          call.handlerBegins();
+    claim.work(
+        tools.blocking(),
+        () -> {
+          Answer answer;
           try {
-            response.complete(handled(handler.get()));
+            call.handlerBegins();
+            answer = call.handled(claim.during(handler));
           } catch (Throwable e) {
-            response.complete(failed(e));
+            answer = call.failed(e);
           }
+          send(answer, response);
         });
     return HttpResponse.of(response);
   }
 
+  private void send(Answer answer, CompletableFuture<HttpResponse> response) {
+    if (!answer.isLarge()) {
+      response.complete(answer.response());
+      return;
+    }
+    // The answer was made in time. How long its client may take is the matter of ConnectionWatch.
+    context.clearRequestTimeout();
+    HttpResponseWriter writer = HttpResponse.streaming();
+    if (response.complete(writer)) {
+      answer.stream(writer);
+    }
+  }
+
   private HttpResponse stream(Route.Handler.Streaming handler, Exchange exchange) {
     var response = new CompletableFuture<HttpResponse>();
-    tools
-        .blocking()
-        .execute(() -> {
+    claim.work(
+        tools.blocking(),
+        () -> {
           try {
-            HttpResponse stream = handler.open(exchange);
+            HttpResponse stream = claim.during(() -> handler.open(exchange));
             try {
               exchange.call().permit().requireChecked();
             } catch (VecraftException e) {
@@ -158,7 +173,7 @@ final class RestRequest {
               throw e;
             }
             Threads.whenDone(
-                stream.whenComplete(), (ok, e) -> call.end(e == null ? 200 : CLIENT_GONE));
+                stream.whenComplete(), (ok, e) -> call.end(e == null ? 200 : RestCall.CLIENT_GONE));
             response.complete(stream.mapHeaders(this::inSession));
           } catch (Throwable e) {
             response.complete(failed(e));
@@ -171,10 +186,6 @@ final class RestRequest {
     return call.sessionToken()
         .map(token -> answer.toBuilder().set(HeaderNames.SESSION_TOKEN, token).build())
         .orElse(answer);
-  }
-
-  private HttpResponse handled(Answer answer) {
-    return call.handled(answer).response();
   }
 
   private HttpResponse failed(Throwable thrown) {

@@ -1,6 +1,5 @@
 package io.vecraft.edge.rest;
 
-import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
@@ -8,7 +7,6 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.util.AsciiString;
 import io.vecraft.common.error.ErrorCode;
@@ -85,14 +83,6 @@ public final class RestService implements HttpService {
           tools.calls().newRequestId(), UNIMPLEMENTED, "there is no method of this name");
     }
     return new RestRequest(tools, context, request).serve(router);
-  }
-
-  /** Only a GET may return a stream; other responses are written with a single system call. */
-  @Override
-  public ExchangeType exchangeType(RoutingContext routing) {
-    return routing.method() == HttpMethod.POST
-        ? ExchangeType.REQUEST_STREAMING
-        : ExchangeType.BIDI_STREAMING;
   }
 
   /**

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import io.vecraft.edge.auth.Endpoint;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One call of the REST interface.
@@ -25,6 +26,24 @@ public record Route(
       Handler.Blocking handler,
       String... query) {
     return new Route(method, template, endpoint, List.of(query), handler);
+  }
+
+  /** A probe, which is answered on the thread of its connection whatever the load. */
+  public static Route probe(String template, Function<Exchange, Answer> handler) {
+    Handler.Staged staged =
+        (exchange, _) ->
+            new Prepared() {
+              @Override
+              public boolean atOnce() {
+                return true;
+              }
+
+              @Override
+              public Answer run() {
+                return handler.apply(exchange);
+              }
+            };
+    return new Route(HttpMethod.GET, template, Endpoint.HEALTH, List.of(), staged);
   }
 
   /** Answers a call. */

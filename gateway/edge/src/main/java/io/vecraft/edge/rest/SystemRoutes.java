@@ -42,17 +42,17 @@ final class SystemRoutes {
 
   List<Route> routes() {
     return List.of(
-        Route.of(GET, "/healthz", Endpoint.HEALTH, this::healthy),
-        Route.of(GET, "/readyz", Endpoint.HEALTH, this::ready),
+        Route.probe("/healthz", this::healthy),
+        Route.probe("/readyz", this::ready),
         Route.of(GET, "/metrics", Endpoint.METRICS, (x, _) -> Writers.metrics(x, metrics)),
         Route.of(GET, "/openapi.json", Endpoint.API_DESCRIPTION, this::description));
   }
 
-  private Answer healthy(Exchange x, byte[] body) {
+  private Answer healthy(Exchange x) {
     return Answer.json(200, StatusResponses.HEALTH, health);
   }
 
-  private Answer ready(Exchange x, byte[] body) {
+  private Answer ready(Exchange x) {
     var readiness = new StatusResponses.Readiness(health.failures(), x.call().requestId());
     JsonOut out = StatusResponses.READINESS.json(readiness);
     return readiness.failing().isEmpty() ? Answer.json(200, out) : Answer.error(503, out, 1);

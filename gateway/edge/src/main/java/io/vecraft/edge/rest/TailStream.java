@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import io.grpc.Context;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.lineage.Lineage;
@@ -109,11 +110,13 @@ final class TailStream {
             .set("cache-control", "no-store")
             .set(HeaderNames.REQUEST_ID, call.requestId())
             .build());
-    threads.execute(() -> {
-      try (source) {
-        send(form, source, writer, call, end);
-      }
-    });
+    threads.execute(
+        Context.current()
+            .wrap(() -> {
+              try (source) {
+                send(form, source, writer, call, end);
+              }
+            }));
     return writer;
   }
 

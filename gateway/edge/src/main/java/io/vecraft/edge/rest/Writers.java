@@ -46,7 +46,11 @@ public final class Writers {
   }
 
   private static Answer read(JsonOut out, ConsistencyInfo info, String token) {
-    return Answer.json(200, out)
+    return withFreshness(Answer.json(200, out), info, token);
+  }
+
+  static Answer withFreshness(Answer answer, ConsistencyInfo info, String token) {
+    return answer
         .header(HeaderNames.SESSION_TOKEN, token)
         .header(
             HeaderNames.ACTUAL_STALENESS_MS, Long.toString(Formats.staleness(info.stalenessMs())))

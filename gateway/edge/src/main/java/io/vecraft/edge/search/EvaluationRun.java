@@ -8,6 +8,8 @@ import io.grpc.Context;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
+import io.vecraft.common.load.Cost;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.GetRequestSpec;
@@ -85,6 +87,7 @@ final class EvaluationRun {
     this.collection = collection;
     this.params = params;
     this.definition = parts.texts.newestDefinition(collection);
+    CurrentRequest.takeTurn(Cost.of(Cost.Weight.LONG), call.deadline());
     boolean sampled = params.queries.isEmpty();
     QueryTree tree = sampled ? sampleTree() : QueryTree.newBuilder().setK(1).build();
     QueryAnswer first =
@@ -327,7 +330,11 @@ final class EvaluationRun {
     if (Context.current().isCancelled()) {
       throw new VecraftException(ErrorCode.UNAVAILABLE, "the caller has cancelled the evaluation");
     }
-    Pages answer = about(row, variant, () -> parts.searches.run(call, processor, search));
+    Pages answer =
+        about(
+            row,
+            variant,
+            () -> CurrentRequest.temporarily(() -> parts.searches.run(call, processor, search)));
     if (answer.consistency().shardsAnswered() < consistency.shardsAnswered()) {
       consistency = consistency.withShardsOf(answer.consistency());
     }

@@ -46,8 +46,8 @@ public final class VectorFiller implements AutoCloseable {
   private final EmbeddingProviders providers;
   private final Limits limits;
   private final Map<String, Lock> turns = new MapMaker().weakValues().makeMap();
-  private final BackgroundLoop loop =
-      new BackgroundLoop("standby", INTERVAL, this::round).restingWhenIdle();
+  private final Idleness idleness;
+  private final BackgroundLoop loop;
   private volatile boolean leads;
   private volatile Map<String, Double> waiting = NONE;
 
@@ -66,13 +66,16 @@ public final class VectorFiller implements AutoCloseable {
       FillWriter writer,
       EmbeddingProviders providers,
       MetaStore store,
-      Limits limits) {
+      Limits limits,
+      Idleness idleness) {
     this.catalog = catalog;
     this.writer = writer;
-    this.pace = writer.pace();
+    this.idleness = idleness;
+    this.pace = idleness.pace();
     this.providers = providers;
     this.progresses = new FillProgresses(store);
     this.limits = limits;
+    this.loop = new BackgroundLoop("standby", INTERVAL, this::round).restingWith(idleness);
   }
 
   public VectorFiller start() {
@@ -106,7 +109,7 @@ public final class VectorFiller implements AutoCloseable {
     waiting = leads ? startAndCount(due) : NONE;
     // Records that only wait for their next attempt let the server rest.
     if (waiting.getOrDefault(EMBEDDING, 0.0) > 0) {
-      Idleness.PROCESS.noticeWork();
+      idleness.noticeWork();
     }
   }
 
@@ -162,7 +165,7 @@ public final class VectorFiller implements AutoCloseable {
     private final VectorFill fill =
         new VectorFill(writer, providers, progresses, limits, System::nanoTime);
     private final BackgroundLoop thread =
-        new BackgroundLoop("embedding", INTERVAL, this::step).restingWhenIdle();
+        new BackgroundLoop("embedding", INTERVAL, this::step).restingWith(idleness);
 
     Worker(FillTarget target) {
       collection = target.collection().getId();

@@ -1,6 +1,7 @@
 package io.vecraft.edge.write;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.ItemPath;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.request.Ack;
@@ -28,19 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Writes of records, for REST and gRPC alike. Calls block. Safe for concurrent use. */
 public final class Writes {
   /** Operations of one batch. */
   public static final int CHANGES_MAX = 1_000;
-
-  private static final Pattern FIRST_ITEM = Pattern.compile("(vectors|ids)\\[0\\]\\.?");
-  private static final Pattern OPERATION = Pattern.compile("operations\\[(\\d+)\\]");
-  private static final Pattern STEP = Pattern.compile("operations\\[(\\d+)\\]\\.(.+)");
 
   private final WritePath writes;
   private final TextEmbedder embedder;
@@ -177,10 +173,7 @@ public final class Writes {
       return embedder.succeeded(
           call, upsert(call, collection, batch, i -> list + "[" + i + "]", ack));
     } catch (VecraftException e) {
-      throw e.field()
-          .filter(field -> field.startsWith("vectors[") && !field.startsWith(list))
-          .map(field -> e.about(field.replaceFirst("vectors", list)))
-          .orElse(e);
+      throw e.item("vectors").map(item -> e.about(item.in(list))).orElse(e);
     }
   }
 
@@ -217,26 +210,34 @@ public final class Writes {
 
   private Single patched(Call call, String collection, WriteItem.Patch item, Ack ack) {
     try {
-      for (int attempt = 0; ; attempt++) {
-        WriteItem prepared =
-            planner.patches(call, collection, List.of(item), i -> "metadata").getFirst();
-        WriteAnswer answer = writes.patch(context(call, attempt), collection, prepared, ack);
-        boolean conflict = answer.results().getFirst().outcome() == ItemResult.Outcome.CONFLICT;
-        if (!conflict || !TextPlanner.isRetried(prepared)) {
-          return single(embedder.succeeded(call, answer));
-        }
-      }
+      return untilCurrent(
+          call,
+          context -> {
+            WriteItem prepared =
+                planner.patches(call, collection, List.of(item), i -> "metadata").getFirst();
+            WriteAnswer answer = writes.patch(context, collection, prepared, ack);
+            boolean conflict = answer.results().getFirst().outcome() == ItemResult.Outcome.CONFLICT;
+            return conflict && TextPlanner.isRetried(prepared)
+                ? Optional.empty()
+                : Optional.of(single(embedder.succeeded(call, answer)));
+          });
     } catch (VecraftException e) {
       throw withoutArray(e);
     }
   }
 
   /**
-   * Of a write that is tried again because a record has changed: each try has an id of its own, so
-   * that a repeated request finds all of them, in the same order.
+   * Repeats a write that was prepared from records which have changed since. Each attempt has an id
+   * of its own, so that a repeated request finds all of them, in the same order.
+   *
+   * @param write gives nothing if it has to be prepared again
    */
-  private static WriteContext context(Call call, int attempt) {
-    return attempt == 0 ? call.writeContext() : call.writeContext().part(attempt);
+  private static <T> T untilCurrent(Call call, Function<WriteContext, Optional<T>> write) {
+    Optional<T> done = write.apply(call.writeContext());
+    for (int attempt = 1; done.isEmpty(); attempt++) {
+      done = write.apply(call.writeContext().part(attempt));
+    }
+    return done.get();
   }
 
   /** Deletes one record; a condition that does not hold, and a record that is gone, conflict. */
@@ -296,17 +297,20 @@ public final class Writes {
 
   private WriteAnswer committed(Call call, List<Step> steps, Ack ack) {
     Map<Integer, WriteItem> records = upserts(call, steps);
-    for (int attempt = 0; ; attempt++) {
-      List<TransactionOperation> operations = operations(call, steps, records);
-      try {
-        return embedder.succeeded(
-            call, writes.transaction(context(call, attempt), operations, ack));
-      } catch (VecraftException e) {
-        if (!isRetried(e, operations)) {
-          throw withKind(e, steps);
-        }
-      }
-    }
+    return untilCurrent(
+        call,
+        context -> {
+          List<TransactionOperation> operations = operations(call, steps, records);
+          try {
+            return Optional.of(
+                embedder.succeeded(call, writes.transaction(context, operations, ack)));
+          } catch (VecraftException e) {
+            if (isRetried(e, operations)) {
+              return Optional.empty();
+            }
+            throw withKind(e, steps);
+          }
+        });
   }
 
   private static Permit.Need need(Step step) {
@@ -317,11 +321,9 @@ public final class Writes {
 
   /** Whether a transaction has failed since a record that was read for it has changed. */
   private static boolean isRetried(VecraftException e, List<TransactionOperation> operations) {
-    Matcher failed = OPERATION.matcher(e.field().orElse(""));
-    return e.code() == ErrorCode.CONFLICT
-        && failed.matches()
-        && !e.reason().endsWith(TransactionOperation.NO_RECORD)
-        && TextPlanner.isRetried(operations.get(Integer.parseInt(failed.group(1))).item());
+    return e.isFailedCondition()
+        && TextPlanner.isRetried(
+            operations.get(e.item("operations").orElseThrow().position()).item());
   }
 
   private List<TransactionOperation> operations(
@@ -423,24 +425,23 @@ public final class Writes {
   }
 
   private static VecraftException withoutArray(VecraftException e) {
-    Matcher field = FIRST_ITEM.matcher(e.field().orElse(""));
-    return field.lookingAt() ? e.about(e.field().orElse("").substring(field.end())) : e;
+    return e.item("vectors").or(() -> e.item("ids")).map(item -> e.about(item.field())).orElse(e);
   }
 
   /** The write path knows no kinds of operations in its paths; the client's body has them. */
   private static VecraftException withKind(VecraftException e, List<Step> steps) {
-    Matcher field = STEP.matcher(e.field().orElse(""));
-    if (!field.matches()) {
+    Optional<ItemPath> item = e.item("operations").filter(found -> !found.field().isEmpty());
+    if (item.isEmpty()) {
       return e;
     }
-    int position = Integer.parseInt(field.group(1));
+    int position = item.get().position();
     String kind =
         switch (steps.get(position)) {
           case Step.Upsert _ -> "upsert";
           case Step.Other(String _, WriteItem.Delete _) -> "delete";
           case Step.Other _ -> "patch";
         };
-    String rest = field.group(2);
+    String rest = item.get().field();
     return rest.startsWith(kind + ".")
         ? e
         : e.about("operations[%d].%s.%s".formatted(position, kind, rest));

@@ -1,11 +1,8 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.operation.Administration;
-import io.vecraft.edge.response.CallerResponses;
 import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.edge.response.EvaluationResponse;
-import io.vecraft.edge.response.JournalResponses;
 import io.vecraft.edge.response.LineageResponses;
 import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.StatusResponses;
@@ -83,7 +80,6 @@ final class Operations {
     operations.declared();
     operations.collections();
 
-    operations.identities();
     operations.journal();
     operations.cluster();
 
@@ -169,13 +165,7 @@ final class Operations {
     add("POST .../vectors/count", "count", "How many records match")
         .takes(QueryBody.Parts.COUNT)
         .returns(200, ReadResponses.COUNTED);
-    add("GET .../tenants", "listTenants", "The tenants that have records, with their number")
-        .returns(200, ReadResponses.TENANTS);
-    add(
-            "DELETE .../tenants/{tenant}",
-            "deleteTenant",
-            "Delete all records of a tenant, as a delete by filter does")
-        .returns(200, DELETED);
+
     add("POST /v1/transactions", "commit", "All or nothing, visible at one instant")
         .takes(TransactionBody.Parts.TABLE)
         .returns(200, WriteResponses.COMMITTED);
@@ -190,31 +180,7 @@ final class Operations {
         .returns(200, CollectionResponses.CHECKSUMS);
   }
 
-  private void identities() {
-    add("GET /v1/whoami", "whoami", "The caller and its rights")
-        .about(
-            "The rights are what the grants give, within those of the owner of a key or the"
-                + " issuer of a token.")
-        .returns(200, CallerResponses.CALLER);
-    add("POST /v1/access/check", "checkAccess", "Decide a call without making it")
-        .about(
-            "The answer does not depend on whether the collection exists. A refusal is an"
-                + " answer with status 200.")
-        .takes(AccessCheckBody.Parts.TABLE)
-        .returns(200, CallerResponses.CHECK);
-  }
-
   private void journal() {
-    add(
-            "POST /v1/operations/get",
-            "operationOf",
-            "What a request did; for request ids that a path cannot carry")
-        .takes(JournalBody.Parts.OPERATION)
-        .returns(200, LineageResponses.TRACE);
-    add("GET /v1/operations/{request_id}", "operation", "What a request did")
-        .returns(200, LineageResponses.TRACE);
-    add("GET /v1/journal/{partition}/records", "records", "Records of a partition")
-        .returns(200, JournalResponses.RECORDS);
     add(
             "GET /v1/audit",
             "audit",
@@ -250,11 +216,13 @@ final class Operations {
       one.description = row.description();
       one.request = row.request();
       one.needsBody = row.needsBody();
-      // An exported document is described by the table that reads it.
       Object form =
-          row.endpoint() == Endpoint.EXPORT_ACCESS
-              ? IdentityBody.Parts.DOCUMENT
-              : row.work().table().get();
+          switch (row.endpoint()) {
+            // An exported document is described by the table that reads it.
+            case EXPORT_ACCESS -> IdentityBody.Parts.DOCUMENT;
+            case DELETE_TENANT -> DELETED;
+            default -> row.work().table().get();
+          };
       row.work().statuses().forEach(status -> one.returns(status, form));
     }
   }

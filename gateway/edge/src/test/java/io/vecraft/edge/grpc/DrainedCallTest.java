@@ -33,7 +33,8 @@ class DrainedCallTest {
         Server.builder()
             .http(new InetSocketAddress("127.0.0.1", 0))
             .gracefulShutdownTimeoutMillis(50, 200)
-            .service(GrpcInterface.serve(BareServices.create(), List.of(new Stalling())))
+            .service(
+                GrpcInterface.serve(BareServices.create(), Runnable::run, List.of(new Stalling())))
             .build()) {
       server.start().join();
       String url = "http://127.0.0.1:" + server.activeLocalPort();

@@ -53,7 +53,9 @@ class UncheckedMethodTest {
     try (Server server =
         Server.builder()
             .http(new InetSocketAddress("127.0.0.1", 0))
-            .service(GrpcInterface.serve(services, List.of(new Undeclared(), new Unchecked())))
+            .service(
+                GrpcInterface.serve(
+                    services, Runnable::run, List.of(new Undeclared(), new Unchecked())))
             .build()) {
       server.start().join();
       String url = "http://127.0.0.1:" + server.activeLocalPort();

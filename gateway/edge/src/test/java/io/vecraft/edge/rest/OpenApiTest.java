@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.common.Idleness;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.admin.Health;
@@ -62,7 +63,10 @@ class OpenApiTest {
     return RestInterface.build(
         new Services(
             null,
-            new Traffic(metrics, new InFlight(limits), new RequestSpans(Tracing.none())),
+            new Traffic(
+                metrics,
+                new InFlight(limits, Idleness.inCluster()),
+                new RequestSpans(Tracing.none())),
             new Checks(limits),
             null,
             null,

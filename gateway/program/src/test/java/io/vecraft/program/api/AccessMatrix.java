@@ -4,6 +4,7 @@ import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.common.Idleness;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Endpoint;
@@ -151,7 +152,8 @@ final class AccessMatrix {
     var limits = Limits.defaults();
     return new Services(
         null,
-        new Traffic(metrics, new InFlight(limits), new RequestSpans(Tracing.none())),
+        new Traffic(
+            metrics, new InFlight(limits, Idleness.inCluster()), new RequestSpans(Tracing.none())),
         new Checks(limits),
         null,
         null,

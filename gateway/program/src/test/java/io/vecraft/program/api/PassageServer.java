@@ -65,6 +65,10 @@ final class PassageServer implements AutoCloseable {
     open();
   }
 
+  boolean isIdle() {
+    return server.isIdle();
+  }
+
   int port() {
     return server.port();
   }

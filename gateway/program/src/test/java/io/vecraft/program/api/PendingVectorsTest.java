@@ -109,6 +109,23 @@ class PendingVectorsTest {
   }
 
   @Test
+  void aLateVectorWithoutPassagesOutlivesItsTextAndARestart() {
+    server.create("stripped", "{'provider':'hashing','dimension':64,'passages':false}");
+    server.write("stripped", "fresh", "pear");
+    later("stripped", "a", "apple");
+    awaitPending("stripped", 0);
+    JsonNode before = server.read("stripped", "a").required("vector");
+    server.post("stripped/vectors/patch", "{'id':'a','metadata':{'text':null}}");
+    server.ok("POST", "stripped/compact", "");
+    server.restart();
+    assertThat(server.read("stripped", "a").get("vector")).isEqualTo(before);
+
+    server.post("stripped/vectors/patch", "{'id':'a','metadata':{'text':'pear'}}");
+    assertThat(server.read("stripped", "a").get("vector"))
+        .isEqualTo(server.read("stripped", "fresh").get("vector"));
+  }
+
+  @Test
   void everyNewerWriteWinsOverALateVector() {
     server.create("newer", server.byService());
     refuse("cedar");
@@ -244,7 +261,7 @@ class PendingVectorsTest {
   }
 
   @Test
-  void blockedRecordsShowInTheStatusAndInAMetric() {
+  void blockedRecordsShowInTheStatusAndInAMetricAndLetTheServerRest() {
     server.create("shown", server.byService());
     refuse("cedar");
     later("shown", "a", text("cedar"));
@@ -255,7 +272,10 @@ class PendingVectorsTest {
     String blocked = "vecraft_gateway_waiting_records{state=\"blocked\",} ";
     await().atMost(Duration.ofMinutes(2)).until(() -> server.metrics().contains(blocked + "1.0"));
 
+    // A blocked record does not keep the server awake, and the next request wakes it.
+    await().atMost(Duration.ofMinutes(2)).until(server::isIdle);
     server.post("shown/vectors/delete", "{'id':'a'}");
+    assertThat(server.isIdle()).isFalse();
     await().atMost(Duration.ofMinutes(2)).until(() -> server.metrics().contains(blocked + "0.0"));
     assertThat(server.run(0, "status")).doesNotContain("Records of shown");
   }

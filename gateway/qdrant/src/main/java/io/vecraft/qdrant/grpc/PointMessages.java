@@ -11,6 +11,7 @@ import io.qdrant.client.grpc.Points.RetrievedPoint;
 import io.qdrant.client.grpc.Points.ScoredPoint;
 import io.qdrant.client.grpc.Points.VectorOutput;
 import io.qdrant.client.grpc.Points.VectorsOutput;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.qdrant.Group;
 import io.vecraft.qdrant.Payloads;
 import io.vecraft.qdrant.Point;
@@ -109,6 +110,7 @@ final class PointMessages {
     VectorOutput.Builder message = VectorOutput.newBuilder();
     switch (vector) {
       case PointVector.Dense(float[] values) -> {
+        CurrentRequest.reserveForAnswer((long) Float.BYTES * values.length);
         for (float value : values) {
           message.addData(value);
         }
@@ -129,6 +131,7 @@ final class PointMessages {
   }
 
   private static DenseVector.Builder dense(float[] values) {
+    CurrentRequest.reserveForAnswer((long) Float.BYTES * values.length);
     DenseVector.Builder dense = DenseVector.newBuilder();
     for (float value : values) {
       dense.addData(value);

@@ -3,6 +3,7 @@ package io.vecraft.qdrant.rest;
 import com.google.protobuf.Message;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
@@ -30,6 +31,10 @@ final class Body {
   /** A value of two bytes becomes objects of a hundred, so the body's limit bounds no memory. */
   static final int VALUES_MAX = 2_000_000;
 
+  /** What the message of a value adds to it; reserved for so many at a time. */
+  private static final long VALUE_BYTES = 64;
+
+  private static final int VALUES_RESERVED = 1_024;
   private static final int UNKNOWN_NAMES_MAX = 100;
 
   private final JsonIn json;
@@ -195,7 +200,10 @@ final class Body {
   }
 
   private void checkBound() {
-    if (++values > VALUES_MAX) {
+    if (++values % VALUES_RESERVED == 0) {
+      CurrentRequest.reserve(VALUE_BYTES * VALUES_RESERVED);
+    }
+    if (values > VALUES_MAX) {
       throw json.error(
           ErrorCode.LIMIT_EXCEEDED,
           "a body has at most %d values apart from the numbers of vectors; send smaller batches"

@@ -151,7 +151,7 @@ final class Envelopes {
 
     /** Always status 200: the JavaScript client takes 202 for an error. */
     Answer of(Consumer<JsonOut> result) {
-      JsonOut out = new JsonOut().object().name("result");
+      JsonOut out = JsonOut.ofAnswer().object().name("result");
       result.accept(out);
       Writers.warnings(out, exchange.call().warnings().all());
       end(out.text("status", "ok"), System.nanoTime() - start);

@@ -43,9 +43,9 @@ record ServiceRoutes(Qdrant qdrant, Services services, Envelopes make) {
   private List<Route> state() {
     return List.of(
         Route.of(GET, "/", HEALTH, (_, _) -> version()),
-        Route.of(GET, "/healthz", HEALTH, (_, _) -> text("healthz check passed")),
-        Route.of(GET, "/livez", HEALTH, (_, _) -> text("healthz check passed")),
-        Route.of(GET, "/readyz", HEALTH, (_, _) -> ready()),
+        Route.probe("/healthz", _ -> text("healthz check passed")),
+        Route.probe("/livez", _ -> text("healthz check passed")),
+        Route.probe("/readyz", _ -> ready()),
         Route.of(
             GET,
             "/metrics",

@@ -10,6 +10,8 @@ import java.util.Map;
 
 /** Settings of the parts from the values of the limits, the same however the parts are composed. */
 public final class EngineConfigs {
+  private static final int CACHE_HEAP_PARTS = 16;
+
   private EngineConfigs() {}
 
   /** The value of a limit, or its default. */
@@ -44,8 +46,13 @@ public final class EngineConfigs {
 
   /** Settings of a query processor. */
   public static QueryConfig query(Map<EngineLimit, Long> limits) {
+    long cacheBytes = value(limits, EngineLimit.CACHE_BYTES);
+    // The default is for a heap of 1 GiB, and would leave a small one nothing for requests.
+    if (cacheBytes == EngineLimit.CACHE_BYTES.byDefault()) {
+      cacheBytes = Math.min(cacheBytes, Runtime.getRuntime().maxMemory() / CACHE_HEAP_PARTS);
+    }
     return new QueryConfig(
-        value(limits, EngineLimit.CACHE_BYTES),
+        cacheBytes,
         Duration.ofSeconds(value(limits, EngineLimit.CURSOR_IDLE_S)),
         (int) value(limits, EngineLimit.CURSORS));
   }

@@ -1,5 +1,6 @@
 package io.vecraft.program.assembly;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.console.ConsoleFace;
 import io.vecraft.coordinator.ClusterAccess;
@@ -53,6 +54,7 @@ import org.slf4j.LoggerFactory;
  * @param readiness what must hold for {@code /readyz} to answer 200
  * @param store keeps sessions, tokens and the last uses of keys
  * @param places that erasures clean, besides the storage nodes
+ * @param idleness tells background work when it may rest
  */
 public record GatewayAssembly(
     ClusterAccess cluster,
@@ -64,7 +66,8 @@ public record GatewayAssembly(
     Supplier<? extends List<? extends StorageNodeView>> nodes,
     List<Health.Check> readiness,
     MetaStore store,
-    List<ErasurePlace> places) {
+    List<ErasurePlace> places,
+    Idleness idleness) {
   /** The warning of a database that was meant to be closed. */
   public static final String OPEN =
       "this database has keys or identities, but keys are not required: a call without a key has all"
@@ -136,7 +139,7 @@ public record GatewayAssembly(
                     (System.currentTimeMillis() - Stamp.millis(one.getErase().getUpTo())) / 1_000)
                 .max()
                 .orElse(0));
-    return eraser().start(Duration.ofSeconds(limits.get(Limit.ERASURE_INTERVAL_S)));
+    return eraser().start(Duration.ofSeconds(limits.get(Limit.ERASURE_INTERVAL_S)), idleness);
   }
 
   private Eraser eraser() {
@@ -155,7 +158,12 @@ public record GatewayAssembly(
         new EmbeddingProviders(embeddingPolicy(settings).withOneAttempt(), settings.models());
     var filler =
         new VectorFiller(
-            cluster.catalogs()::current, admin.standby(), providers, store, settings.limits());
+            cluster.catalogs()::current,
+            admin.standby(),
+            providers,
+            store,
+            settings.limits(),
+            idleness);
     metrics.gauge(
         "vecraft_gateway_waiting_records",
         "Records that this gateway has to embed, by whether that proceeds, fails or is blocked",
@@ -255,7 +263,8 @@ public record GatewayAssembly(
         tracing,
         new AuditParts(new AuditPartition(cluster, collections.levels()), audit),
         tokens,
-        eraser());
+        eraser(),
+        idleness);
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
@@ -76,7 +77,8 @@ public final class GatewayProcess implements AutoCloseable {
                         JournalPlace.nodes(
                             JournalLayout.of(catalog.current().cluster(), record),
                             node.channels())),
-                new ArchivePlace(journal.archive(), catalog)));
+                new ArchivePlace(journal.archive(), catalog)),
+            Idleness.inCluster());
     GatewayServer gateway = node.add(assembly.start(settings, node.metrics(), node.tracing()));
     node.add(assembly.startExpiry(node.metrics()));
     node.add(assembly.startErasures(settings.limits(), node.metrics()));

@@ -8,6 +8,7 @@ import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.rpc.GrpcQueryService;
 import io.vecraft.edge.admin.Health;
+import io.vecraft.edge.metrics.LoadMetrics;
 import io.vecraft.journal.client.FollowedCatalog;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.program.assembly.EngineConfigs;
@@ -52,7 +53,9 @@ public final class QueryProcess implements AutoCloseable {
     node.add(ClockSampler.start(clock, ClockSampler.PAUSE));
     var cluster = new ClusterAccess(journal.journal(), clock, catalog, storage::now);
     var query = node.add(new QueryCoordinator(EngineConfigs.query(limits), cluster));
-    InternalServer server = node.serve(List.of(new GrpcQueryService(query)));
+    var service = new GrpcQueryService(query);
+    LoadMetrics.register(node.metrics(), service.admission());
+    InternalServer server = node.serve(List.of(service));
     node.serveOps(List.of(reachable(storage)));
     HostAndPort address = node.settings().advertise(server.port());
     node.register(address);

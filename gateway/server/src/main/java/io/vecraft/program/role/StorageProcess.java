@@ -6,6 +6,7 @@ import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.admin.Health;
+import io.vecraft.edge.metrics.LoadMetrics;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.NodePool;
@@ -151,6 +152,7 @@ public final class StorageProcess implements AutoCloseable {
     // Closed before the server, which else waits for watches that never end.
     node.add(service);
     ProcessMetrics.storageNode(node.metrics(), storage);
+    LoadMetrics.register(node.metrics(), service.admission());
     node.serveOps(
         List.of(
             replay.check(),

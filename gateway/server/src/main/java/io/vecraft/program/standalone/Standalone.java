@@ -1,6 +1,7 @@
 package io.vecraft.program.standalone;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.common.Idleness;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.LocalSplits;
@@ -114,6 +115,7 @@ public final class Standalone implements AutoCloseable {
             new ProcessResources.Disk(config.dataDirectory(), /* reserve= */ false));
     List<StorageNode> nodes = new CopyOnWriteArrayList<>();
     var metrics = new Metrics();
+    Idleness idleness = Idleness.ofSingleServer();
     CheckpointArchiving archiving = served.archiving(nodes, metrics);
     for (int n = 1; n <= config.replicas(); n++) {
       String name = DataDirectory.NODE + n;
@@ -134,6 +136,7 @@ public final class Standalone implements AutoCloseable {
                   (int) config.limit(EngineLimit.PINS),
                   Duration.ofSeconds(config.limit(EngineLimit.DEDUP_WINDOW_S)))
               .withResources(resources)
+              .withIdleness(idleness)
               .withGate(config.gates().apply(name));
       nodes.add(opened.add(StorageNode.prepare(storage, journal, clock)));
     }
@@ -160,7 +163,8 @@ public final class Standalone implements AutoCloseable {
             () -> nodes,
             readiness(journal),
             served.store(),
-            served.places(nodes));
+            served.places(nodes),
+            idleness);
     preloaded.join();
     var telemetry =
         opened.add(traced ? Telemetry.ofEnvironment("standalone", "standalone") : Telemetry.NONE);
@@ -175,7 +179,11 @@ public final class Standalone implements AutoCloseable {
       opened.add(assembly.startFiller(gatewaySettings(config), metrics));
       opened.add(
           LocalSplits.start(
-              journal, served.catalogs(), nodes, config.limit(EngineLimit.SPLIT_RECORDS)));
+              journal,
+              served.catalogs(),
+              nodes,
+              config.limit(EngineLimit.SPLIT_RECORDS),
+              idleness));
     }
     Optional<Warming> warming = Optional.empty();
     if (config.warmUp().isPositive()) {
@@ -186,6 +194,7 @@ public final class Standalone implements AutoCloseable {
                   config.warmUp(),
                   nodes.getFirst(),
                   served.catalogs(),
+                  idleness,
                   gateway::wasBusy,
                   () -> new WarmingGateway(assembly, apart)));
       opened.add(warming.get()).start();
@@ -251,6 +260,11 @@ public final class Standalone implements AutoCloseable {
   /** The moment that the server is at: for one of the past, the moment that it shows. */
   public Instant now() {
     return Stamp.instant(assembly.cluster().clock().latest());
+  }
+
+  /** Whether it has had no work for a while, and rests. */
+  public boolean isIdle() {
+    return assembly.idleness().isIdle();
   }
 
   /** The storage nodes, for tests and measurements that look at replicas. */

@@ -70,6 +70,7 @@ final class Warming implements AutoCloseable {
   private final Duration budget;
   private final StorageNode node;
   private final CatalogSource catalogs;
+  private final Idleness idleness;
   private final BooleanSupplier busy;
   private final Gateways gateways;
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -89,11 +90,13 @@ final class Warming implements AutoCloseable {
       Duration budget,
       StorageNode node,
       CatalogSource catalogs,
+      Idleness idleness,
       BooleanSupplier busy,
       Gateways gateways) {
     this.budget = budget;
     this.node = node;
     this.catalogs = catalogs;
+    this.idleness = idleness;
     this.busy = busy;
     this.gateways = gateways;
   }
@@ -134,7 +137,7 @@ final class Warming implements AutoCloseable {
   private List<Kind> awaitDue() {
     long lookNanos = 0;
     while (!kinds.stream().allMatch(Kind::isDone)
-        && pause((Idleness.PROCESS.isIdle() ? IDLE_LOOK : QUIET).toNanos() + 100 * lookNanos)) {
+        && pause((idleness.isIdle() ? IDLE_LOOK : QUIET).toNanos() + 100 * lookNanos)) {
       long began = System.nanoTime();
       List<Kind> due =
           busy.getAsBoolean() ? List.of() : kinds.stream().filter(Kind::isDue).toList();

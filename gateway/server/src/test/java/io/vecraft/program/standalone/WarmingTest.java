@@ -106,6 +106,7 @@ class WarmingTest {
                 Duration.ofMinutes(1),
                 server.nodes().getFirst(),
                 server.assembly().cluster().catalogs(),
+                server.assembly().idleness(),
                 () -> {
                   asked.release();
                   return busy.get();

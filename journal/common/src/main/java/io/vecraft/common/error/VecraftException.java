@@ -15,6 +15,7 @@ public final class VecraftException extends RuntimeException {
   private final String reason;
   private final String field;
   private final long sessionStamp;
+  private final boolean failedCondition;
   private final boolean progress;
   private final int embedded;
   private final long pauseMs;
@@ -24,7 +25,7 @@ public final class VecraftException extends RuntimeException {
   }
 
   public VecraftException(ErrorCode code, String message, String field) {
-    this(code, message, field, 0, false, 0, 0);
+    this(code, message, field, 0, false, false, 0, 0);
   }
 
   private VecraftException(
@@ -32,6 +33,7 @@ public final class VecraftException extends RuntimeException {
       String message,
       String field,
       long sessionStamp,
+      boolean failedCondition,
       boolean progress,
       int embedded,
       long pauseMs) {
@@ -40,6 +42,7 @@ public final class VecraftException extends RuntimeException {
     this.reason = message;
     this.field = field;
     this.sessionStamp = sessionStamp;
+    this.failedCondition = failedCondition;
     this.progress = progress;
     this.embedded = embedded;
     this.pauseMs = pauseMs;
@@ -69,6 +72,25 @@ public final class VecraftException extends RuntimeException {
     return sessionStamp;
   }
 
+  /** The item of that list of the request which the error is about, if it is about one. */
+  public Optional<ItemPath> item(String list) {
+    return ItemPath.parse(list, field);
+  }
+
+  /**
+   * Whether it is a conflict with a record that exists, and whose version or values are others than
+   * required. This is known only in the process that found it.
+   */
+  public boolean isFailedCondition() {
+    return failedCondition;
+  }
+
+  /** The same error, which {@link #isFailedCondition}. */
+  public VecraftException asFailedCondition() {
+    return new VecraftException(
+        code, reason, field, sessionStamp, true, progress, embedded, pauseMs);
+  }
+
   /** The same error about a field of an enclosing object. */
   public VecraftException under(String prefix) {
     return about(field.isEmpty() ? prefix : prefix + "." + field);
@@ -77,12 +99,13 @@ public final class VecraftException extends RuntimeException {
   /** The same error about another field. */
   public VecraftException about(String otherField) {
     return new VecraftException(
-        code, reason, otherField, sessionStamp, progress, embedded, pauseMs);
+        code, reason, otherField, sessionStamp, failedCondition, progress, embedded, pauseMs);
   }
 
   /** The same error, which tells of the data at that stamp. */
   public VecraftException inSession(long stamp) {
-    return new VecraftException(code, reason, field, stamp, progress, embedded, pauseMs);
+    return new VecraftException(
+        code, reason, field, stamp, failedCondition, progress, embedded, pauseMs);
   }
 
   /** Whether the request has come nearer to its end, so that a client should keep repeating it. */
@@ -92,7 +115,8 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error, which {@link #hasProgress}. */
   public VecraftException withProgress() {
-    return new VecraftException(code, reason, field, sessionStamp, true, embedded, pauseMs);
+    return new VecraftException(
+        code, reason, field, sessionStamp, failedCondition, true, embedded, pauseMs);
   }
 
   /** The passages, or whole texts, that were embedded since the request's previous attempt. */
@@ -103,7 +127,7 @@ public final class VecraftException extends RuntimeException {
   /** The same error after so many were {@link #embedded}, which is progress. */
   public VecraftException withEmbedded(int count) {
     return new VecraftException(
-        code, reason, field, sessionStamp, progress || count > 0, count, pauseMs);
+        code, reason, field, sessionStamp, failedCondition, progress || count > 0, count, pauseMs);
   }
 
   /** How long a client should wait before it repeats the request; 0 if that is unknown. */
@@ -118,7 +142,8 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error with the pause that a service has asked for. */
   public VecraftException withPause(long millis) {
-    return new VecraftException(code, reason, field, sessionStamp, progress, embedded, millis);
+    return new VecraftException(
+        code, reason, field, sessionStamp, failedCondition, progress, embedded, millis);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.proto.query.PingRequest;
@@ -24,6 +25,7 @@ import java.time.Duration;
 public final class GrpcQueryService implements BindableService {
   private final QueryProcessor query;
   private final RpcServerCalls calls;
+  private final Admission admission = Admission.ofProcess();
 
   /** A service that lets a call without a deadline take 30 s, and 4,096 calls at one time. */
   public GrpcQueryService(QueryProcessor query) {
@@ -46,12 +48,16 @@ public final class GrpcQueryService implements BindableService {
     var service = ServerServiceDefinition.builder(QueryServiceGrpc.getServiceDescriptor());
     service.addMethod(
         QueryServiceGrpc.getReadMethod(),
-        ServerCalls.asyncUnaryCall(
-            (request, observer) -> calls.answer(observer, deadline -> read(request, deadline))));
+        ServerCalls.asyncUnaryCall((request, observer) ->
+            calls.read(admission, request, observer, deadline -> read(request, deadline))));
     service.addMethod(
         QueryServiceGrpc.getPingMethod(), ServerCalls.asyncUnaryCall(GrpcQueryService::ping));
     OlderCallers.serve(service, calls, this::read);
     return StrictMessages.of(service.build());
+  }
+
+  public Admission admission() {
+    return admission;
   }
 
   /** Calls that are being answered. */

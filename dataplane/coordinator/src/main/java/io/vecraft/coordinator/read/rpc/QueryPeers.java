@@ -8,11 +8,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.proto.query.PingRequest;
 import io.vecraft.proto.query.PingResponse;
@@ -71,7 +71,7 @@ final class QueryPeers implements AutoCloseable {
       deadline.check("asking a query processor");
       CallOptions options =
           CallOptions.DEFAULT.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-      return ClientCalls.blockingUnaryCall(calls, method, options, request);
+      return CurrentRequest.read(calls, method, options, request);
     }
 
     String name() {

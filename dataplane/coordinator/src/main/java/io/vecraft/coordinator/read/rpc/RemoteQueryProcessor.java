@@ -12,6 +12,7 @@ import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.Read;
+import io.vecraft.coordinator.read.ReadCosts;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.client.GrpcJournalApi;
@@ -80,6 +81,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   @Override
   @SuppressWarnings("unchecked") // A result has the kind of its request.
   public <A> A read(Read<A> read) {
+    ReadCosts.takeTurn(read);
     Optional<String> cursor =
         read instanceof ScrollRequestSpec scroll ? scroll.cursor() : Optional.empty();
     Answer answer = firstAnswer(ownerFirst(cursor), read);
@@ -135,12 +137,12 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
             throw e.code() == ErrorCode.DEADLINE_EXCEEDED ? cause.orElse(e) : e;
           }
           boolean refused = OlderProcess.isRefusal(e);
-          refusals += refused ? 1 : 0;
+          refusals += refused || e.code() == ErrorCode.BACK_PRESSURE ? 1 : 0;
           cause = refused || e.code() == ErrorCode.NOT_READY ? Optional.of(e) : cause;
           failure = e;
         }
       }
-      // No pause is long enough for an upgrade.
+      // No pause is long enough for an upgrade, and another attempt would add to an overload.
       if ((refusals > 0 && refusals == next.size())
           || pausedMs + pauseMs > PAUSES_MS
           || deadline.remainingNanos() < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {

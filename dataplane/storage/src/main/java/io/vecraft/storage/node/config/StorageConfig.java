@@ -1,5 +1,6 @@
 package io.vecraft.storage.node.config;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.storage.node.budget.ProcessResources;
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
  * @param others the other storage nodes: asked for records of shards that this one does not have,
  *     when a transaction is decided
  * @param resources what the process uses of what it may have
+ * @param idleness tells background work when it may rest
  * @param gate holds replicas back in tests
  * @param onFailure called once when a replica cannot go on; ends the process in production
  */
@@ -64,6 +66,7 @@ public record StorageConfig(
     CheckpointArchiving archiving,
     Supplier<List<? extends StorageNodeView>> others,
     Supplier<List<ResourceUse>> resources,
+    Idleness idleness,
     ReplayGate gate,
     Consumer<Throwable> onFailure) {
   private static final int MEMORY_PERCENT = 90;
@@ -91,6 +94,7 @@ public record StorageConfig(
         CheckpointArchiving.NONE,
         List::of,
         new ProcessResources(MEMORY_PERCENT),
+        Idleness.inCluster(),
         ReplayGate.OPEN,
         onFailure);
   }
@@ -121,6 +125,11 @@ public record StorageConfig(
       c.pinsMax = pins;
       c.outcomeWindow = outcomeWindow.compareTo(dedupWindow) >= 0 ? outcomeWindow : dedupWindow;
     });
+  }
+
+  /** The same for a node that rests together with the other parts of its server. */
+  public StorageConfig withIdleness(Idleness shared) {
+    return with(c -> c.idleness = shared);
   }
 
   /** The same with another gate. */
@@ -198,6 +207,7 @@ public record StorageConfig(
     private CheckpointArchiving archiving;
     private Supplier<List<? extends StorageNodeView>> others;
     private Supplier<List<ResourceUse>> resources;
+    private Idleness idleness;
     private ReplayGate gate;
     private Consumer<Throwable> onFailure;
 
@@ -221,6 +231,7 @@ public record StorageConfig(
       archiving = from.archiving;
       others = from.others;
       resources = from.resources;
+      idleness = from.idleness;
       gate = from.gate;
       onFailure = from.onFailure;
     }
@@ -246,6 +257,7 @@ public record StorageConfig(
           archiving,
           others,
           resources,
+          idleness,
           gate,
           onFailure);
     }

@@ -1,5 +1,6 @@
 package io.vecraft.storage.node.feed;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.Threads;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.storage.node.replica.Lease;
@@ -24,7 +25,7 @@ public final class Linkers implements AutoCloseable {
   private static final long IDLE_MS = 1_000;
 
   private final Supplier<Collection<ShardReplica>> replicas;
-  private final Activity activity = new Activity(System::nanoTime);
+  private final Idleness idleness;
   private final List<Thread> threads = new ArrayList<>();
 
   // Guarded by `signal`.
@@ -35,15 +36,15 @@ public final class Linkers implements AutoCloseable {
   private volatile boolean closed;
 
   public Linkers(
-      int count, Supplier<Collection<ShardReplica>> replicas, Consumer<Throwable> onFailure) {
+      int count,
+      Supplier<Collection<ShardReplica>> replicas,
+      Idleness idleness,
+      Consumer<Throwable> onFailure) {
+    this.idleness = idleness;
     this.replicas = replicas;
     for (int i = 0; i < count; i++) {
       threads.add(Threads.essential("linker-" + i, this::run, onFailure));
     }
-  }
-
-  public Activity activity() {
-    return activity;
   }
 
   public void start() {
@@ -52,7 +53,7 @@ public final class Linkers implements AutoCloseable {
 
   /** New vectors or texts wait. */
   public void announce() {
-    activity.notice();
+    idleness.noticeChange();
     synchronized (signal) {
       announced++;
       signal.notifyAll();
@@ -66,7 +67,7 @@ public final class Linkers implements AutoCloseable {
   }
 
   private void run() {
-    BooleanSupplier pace = activity.pace();
+    BooleanSupplier pace = idleness.pace();
     while (!closed) {
       long now;
       synchronized (signal) {
@@ -74,12 +75,12 @@ public final class Linkers implements AutoCloseable {
       }
       boolean worked = false;
       Collection<ShardReplica> all = replicas.get();
-      activity.count(all.size());
+      idleness.countReplicas(all.size());
       for (ShardReplica replica : pace.getAsBoolean() ? all : List.<ShardReplica>of()) {
         worked |= turn(replica, /* waitForText= */ false);
       }
       if (worked) {
-        activity.notice();
+        idleness.noticeChange();
       }
       if (!worked && !spare.map(SharedWork::help).orElse(false) && !awaitAfter(now)) {
         return;

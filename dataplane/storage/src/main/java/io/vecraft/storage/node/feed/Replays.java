@@ -60,7 +60,7 @@ public final class Replays implements AutoCloseable {
     this.clock = clock;
     this.resolver = resolver;
     this.linkers = linkers;
-    this.progress = new PartitionProgress(journal);
+    this.progress = new PartitionProgress(journal, config.idleness());
   }
 
   /**
@@ -216,7 +216,7 @@ public final class Replays implements AutoCloseable {
   /** What surrounds a replay. */
   private final class Hooks implements PartitionReplay.Hooks {
     private final ReplicaGroup target;
-    private final BooleanSupplier pace = linkers.activity().pace();
+    private final BooleanSupplier pace = config.idleness().pace();
 
     /** Guarded by the lock of the replay. */
     private Optional<PartitionMerge.Offsets> seen = Optional.empty();
@@ -230,7 +230,7 @@ public final class Replays implements AutoCloseable {
       var now = Optional.of(target.replay().whileStill(PartitionMerge::resumeOffsets));
       if (!now.equals(seen)) {
         seen = now;
-        linkers.activity().notice();
+        config.idleness().noticeChange();
       }
       if (pace.getAsBoolean()
           && target.feeds().stream()
@@ -242,7 +242,7 @@ public final class Replays implements AutoCloseable {
 
     @Override
     public boolean helpToLink() {
-      if (linkers.activity().isResting()) {
+      if (config.idleness().isUnchanged()) {
         return false;
       }
       long end = System.nanoTime() + HELP_NANOS;

@@ -35,7 +35,7 @@ public final class Checkpoints {
    */
   Checkpoints(NodeParts node, Predicate<ShardState> releasesMemory) {
     this.node = node;
-    this.pace = node.linkers().activity().pace();
+    this.pace = node.config().idleness().pace();
     this.releasesMemory = releasesMemory;
     this.urgent = node.loop("urgent-checkpoint", URGENT_INTERVAL, this::writeUrgent);
   }

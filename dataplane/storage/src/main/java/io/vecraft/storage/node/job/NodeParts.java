@@ -3,7 +3,6 @@ package io.vecraft.storage.node.job;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.HeldDirectory;
 import io.vecraft.storage.node.config.StorageConfig;
-import io.vecraft.storage.node.feed.Activity;
 import io.vecraft.storage.node.feed.Linkers;
 import io.vecraft.storage.node.fetch.JournalRetention;
 import io.vecraft.storage.node.fetch.ShardOpener;
@@ -24,12 +23,13 @@ public record NodeParts(
 
   /** A loop of this node that is not started yet. */
   public BackgroundLoop loop(String name, Duration pause, BackgroundLoop.Task task) {
-    return new BackgroundLoop(name + "-" + config.name(), pause, task).restingWhenIdle();
+    return new BackgroundLoop(name + "-" + config.name(), pause, task)
+        .restingWith(config.idleness());
   }
 
-  /** A loop that looks at all replicas, and so follows their {@link Activity}. */
+  /** A loop that looks at all replicas, and so runs rarely while none changes. */
   public BackgroundLoop pacedLoop(String name, Duration pause, BackgroundLoop.Task task) {
-    BooleanSupplier pace = linkers.activity().pace();
+    BooleanSupplier pace = config.idleness().pace();
     return loop(
         name,
         pause,

@@ -91,8 +91,10 @@ public final class Supervisor implements AutoCloseable {
     this.feeding = new Feeding(name, registry, opener, replays, this::slot, checkpointSoon);
     this.fetches = new Fetches(name, directory, registry, opener, feeding);
     this.removals = new Removals(config, directory);
-    this.ticks = new BackgroundLoop("supervisor-" + name, TICK, this::tick).restingWhenIdle();
-    this.tending = new BackgroundLoop("feeding-" + name, TICK, feeding::tend).restingWhenIdle();
+    this.ticks =
+        new BackgroundLoop("supervisor-" + name, TICK, this::tick).restingWith(config.idleness());
+    this.tending =
+        new BackgroundLoop("feeding-" + name, TICK, feeding::tend).restingWith(config.idleness());
     this.sweeps = new BackgroundLoop("sweep-" + name, SWEEP, this::sweep);
     this.node =
         new Slot.Node(config, registry, opener, fetches::start, removals::start, tending::wake);

@@ -8,6 +8,7 @@ import com.google.common.primitives.Longs;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.api.Tenants;
@@ -47,9 +48,6 @@ public final class ShardReads {
   private static final int NONE = VersionTable.NONE;
   private static final byte[] NO_BYTES = {};
   private static final float[] NO_VECTOR = {};
-
-  /** About what a record takes on the heap without its contents. */
-  private static final int VIEW_BYTES = 128;
 
   /** For reads that come without a deadline; it only ends what would never end. */
   private static final long NO_DEADLINE_MS = 3_600_000;
@@ -96,7 +94,7 @@ public final class ShardReads {
     for (String id : ids) {
       int row = visibleRow(id.getBytes(StandardCharsets.UTF_8), stamp);
       if (row != NONE) {
-        found.add(large.admit(view(row, include, stamp), "ids"));
+        found.add(large.admit(reserved(row, include, stamp), "ids"));
       }
     }
     return found;
@@ -131,7 +129,7 @@ public final class ShardReads {
     List<RecordView> found = new ArrayList<>();
     var large = new LargeRecords();
     while (!large.fillPage() && matches.hasNext()) {
-      found.add(view(matches.next(), include, stamp));
+      found.add(reserved(matches.next(), include, stamp));
       large.add(found.getLast());
     }
     return found;
@@ -215,7 +213,7 @@ public final class ShardReads {
       // A backup needs an erased record until its delete, because conditions depend on it.
       RecordView record = view(row, rows.isHidden(row) ? Include.NOTHING : page.include(), stamp);
       found.add(record);
-      bytes += VIEW_BYTES + record.id().length() + record.metadata().length + record.vectorBytes();
+      bytes += record.heapBytes();
     }
     return found;
   }
@@ -257,6 +255,7 @@ public final class ShardReads {
                 request.principal(),
                 payloads.metadata(payload)));
         large.add(versions.getLast().metadata());
+        CurrentRequest.reserve(versions.getLast().metadata().length);
       }
       row = rows.previous(row);
     }
@@ -367,6 +366,13 @@ public final class ShardReads {
       hasher.putInt(named.getSerializedSize()).putBytes(named.toByteArray());
     }
     return hasher.hash().asLong();
+  }
+
+  /** A record that the current request keeps for its answer. */
+  private RecordView reserved(int row, Include include, long stamp) {
+    RecordView record = view(row, include, stamp);
+    CurrentRequest.reserve(record.heapBytes());
+    return record;
   }
 
   public RecordView view(int row, Include include) {

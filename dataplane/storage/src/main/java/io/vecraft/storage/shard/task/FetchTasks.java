@@ -3,6 +3,7 @@ package io.vecraft.storage.shard.task;
 import com.google.common.collect.Lists;
 import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.Projection;
 import io.vecraft.index.metadata.StoredJson;
@@ -29,6 +30,9 @@ import java.util.Optional;
 
 /** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
 final class FetchTasks {
+  /** What the messages of a record and its hit take beside their contents. */
+  private static final int RECORD_BYTES = 400;
+
   private final ShardReads reads;
   private final long asOf;
   private final WorkLimit limit;
@@ -89,6 +93,7 @@ final class FetchTasks {
       if (row == VersionTable.NONE) {
         continue;
       }
+      deadline.check("reading the records");
       RecordView view = reads.view(row, include, asOf);
       limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
       List<FoundPassage> passages = best.isPresent() ? best.get().in(row, view.id()) : List.of();
@@ -97,6 +102,7 @@ final class FetchTasks {
           record(view, task, isCut && isShown ? cut(row, fields) : view.metadata());
       passages.forEach(read::addPassages);
       StoredRecord record = read.build();
+      CurrentRequest.reserve(RECORD_BYTES + record.getSerializedSize());
       if (task.getOnlyLargeCount()) {
         large.admit(view, "k");
       } else {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vecraft.common.Idleness;
 import io.vecraft.common.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,8 @@ class SharedWorkTest {
               inside.decrementAndGet();
               return false;
             });
-    try (var linkers = new Linkers(4, List::of, e -> Threads.failed("a linker", e))) {
+    try (var linkers =
+        new Linkers(4, List::of, Idleness.inCluster(), e -> Threads.failed("a linker", e))) {
       linkers.start();
       linkers.offer(Optional.of(work));
       await().atMost(PATIENCE).until(() -> inside.get() == 2);

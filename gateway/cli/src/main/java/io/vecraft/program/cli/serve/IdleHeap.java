@@ -1,7 +1,7 @@
 package io.vecraft.program.cli.serve;
 
 import io.vecraft.common.BackgroundLoop;
-import io.vecraft.common.Idleness;
+import io.vecraft.program.standalone.Standalone;
 import java.time.Duration;
 
 /**
@@ -11,9 +11,14 @@ import java.time.Duration;
 final class IdleHeap implements AutoCloseable {
   private static final long GROWTH_BYTES = 32 << 20;
 
+  private final Standalone server;
   private final BackgroundLoop loop =
       new BackgroundLoop("idle-heap", Duration.ofSeconds(5), this::shrink);
   private long settledBytes = Runtime.getRuntime().totalMemory();
+
+  IdleHeap(Standalone server) {
+    this.server = server;
+  }
 
   IdleHeap start() {
     loop.startOnPlatform();
@@ -21,8 +26,7 @@ final class IdleHeap implements AutoCloseable {
   }
 
   private void shrink() {
-    if (Idleness.PROCESS.isIdle()
-        && Runtime.getRuntime().totalMemory() > settledBytes + GROWTH_BYTES) {
+    if (server.isIdle() && Runtime.getRuntime().totalMemory() > settledBytes + GROWTH_BYTES) {
       System.gc();
       settledBytes = Runtime.getRuntime().totalMemory();
     }

@@ -3,7 +3,6 @@ package io.vecraft.program.cli.serve;
 import com.google.common.base.Suppliers;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
-import io.vecraft.common.Idleness;
 import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.LocalModels;
 import io.vecraft.journal.archive.store.ArchiveKeys;
@@ -180,7 +179,7 @@ public final class StandaloneCommand implements Callable<Integer> {
     if (exitWhenUnused) {
       config.models().preload();
     }
-    Idleness.PROCESS.allow();
+
     var opened = new CloseStack();
     Standalone server = Standalone.start(config);
     var address = new EndpointFile(config.dataDirectory());
@@ -273,7 +272,7 @@ public final class StandaloneCommand implements Callable<Integer> {
           server.close();
         }));
     if (exitWhenUnused) {
-      opened.add(new IdleHeap().start());
+      opened.add(new IdleHeap(server).start());
     }
     String endpoint = edge.endpoint(server.port());
     address.publish(endpoint, exitWhenUnused);
