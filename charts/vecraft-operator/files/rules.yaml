@@ -41,7 +41,7 @@ groups:
       - alert: VecraftSearchSlow
         expr: >-
           histogram_quantile(0.99, sum by (namespace, app_kubernetes_io_instance, le)
-          (rate(vecraft_gateway_request_seconds_bucket{route=~".*/[sS]earch"}[5m]))) > 0.1
+          (rate(vecraft_gateway_request_seconds_bucket{route=~".*/([sS]earch|[qQ]uery)"}[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -68,12 +68,44 @@ groups:
         annotations:
           summary: No journal node of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} is up
           description: '{{ $value }} other processes of it are. Nothing can be written, and no strong read answered, until a majority of the journal nodes is up.'
+      # A failed call of gRPC has gRPC's status: 4 is DEADLINE_EXCEEDED, and 14 is UNAVAILABLE.
+      - alert: VecraftRequestsFail
+        expr: >-
+          sum by (namespace, app_kubernetes_io_instance)
+          (rate(vecraft_gateway_request_seconds_count{route!="GET /readyz", status=~"5..|4|14"}[5m]))
+          / sum by (namespace, app_kubernetes_io_instance)
+          (rate(vecraft_gateway_request_seconds_count[5m])) > 0.01
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 1% of the requests to {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} fail or time out
+          description: '{{ $value | humanizePercentage }} of them do. The metric vecraft_gateway_errors_total has their codes, and the logs of the gateways their routes.'
+      - alert: VecraftRequestsRefused
+        expr: >-
+          sum by (namespace, app_kubernetes_io_instance)
+          (rate(vecraft_gateway_errors_total{code=~"back_pressure|rate_limited"}[5m]))
+          / sum by (namespace, app_kubernetes_io_instance)
+          (rate(vecraft_gateway_request_seconds_count[5m])) > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 5% of the requests to {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} are refused with 429
+          description: '{{ $value | humanizePercentage }} of them are. The message of each refusal names the limit.'
+      - alert: VecraftOverloaded
+        expr: >-
+          sum by (namespace, app_kubernetes_io_instance, pod, reason)
+          (rate(vecraft_process_refused_requests_total[2m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.pod }} in {{ $labels.namespace }} has been overloaded for ten minutes'
+          description: It refuses {{ $value | humanize }} requests a second. Add Pods of its role, or give it more {{ if eq $labels.reason "memory" }}memory{{ else }}CPU{{ end }}.
       - alert: VecraftTransactionsFail
         expr: >-
           sum by (namespace, app_kubernetes_io_instance)
-          (rate(vecraft_gateway_request_seconds_count{route=~"/v1/transactions|.*TransactionService/.*", status=~"5.."}[5m]))
+          (rate(vecraft_gateway_request_seconds_count{route=~"POST /v1/transactions|.*TransactionService/.*", status=~"5..|4|14"}[5m]))
           / sum by (namespace, app_kubernetes_io_instance)
-          (rate(vecraft_gateway_request_seconds_count{route=~"/v1/transactions|.*TransactionService/.*"}[5m])) > 0.01
+          (rate(vecraft_gateway_request_seconds_count{route=~"POST /v1/transactions|.*TransactionService/.*"}[5m])) > 0.01
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -1,6 +1,5 @@
 package io.vecraft.operator.snapshot;
 
-import io.javaoperatorsdk.operator.processing.event.source.Cache;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import io.vecraft.crd.common.ConditionState;
@@ -8,17 +7,19 @@ import io.vecraft.crd.snapshot.ScheduleStatus;
 import io.vecraft.crd.snapshot.VecraftSnapshotSchedule;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Which schedules fail. Read from their status at collection time, so that a deleted schedule
  * leaves no series. Only the operator that reconciles reports any. Safe for concurrent use.
  */
 public final class ScheduleMetrics extends Collector {
-  private volatile Optional<Cache<VecraftSnapshotSchedule>> schedules = Optional.empty();
+  private volatile Supplier<Stream<VecraftSnapshotSchedule>> schedules = Stream::empty;
 
-  /** Sets the cache of all schedules. */
-  void readFrom(Cache<VecraftSnapshotSchedule> cache) {
-    schedules = Optional.of(cache);
+  /** Sets what lists all schedules. */
+  public void readFrom(Supplier<Stream<VecraftSnapshotSchedule>> all) {
+    schedules = all;
   }
 
   @Override
@@ -28,8 +29,8 @@ public final class ScheduleMetrics extends Collector {
             "vecraft_operator_snapshot_schedule_failing",
             "Whether a run of a VecraftSnapshotSchedule has no snapshot, or the schedule is refused",
             List.of("namespace", "app_kubernetes_io_instance", "schedule"));
-    schedules.stream()
-        .flatMap(Cache::list)
+    schedules
+        .get()
         .forEach(schedule ->
             failing.addMetric(
                 List.of(

@@ -82,7 +82,7 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
   public UpdateControl<VecraftSnapshotSchedule> reconcile(
       VecraftSnapshotSchedule resource, Context<VecraftSnapshotSchedule> context) {
     // Not earlier: an operator that waits for the lease has not started its caches.
-    metrics.readFrom(context.getPrimaryCache());
+    metrics.readFrom(context.getPrimaryCache()::list);
     var events = new Events(context.getClient(), clock);
     Optional<ScheduleStatus> before = Optional.ofNullable(resource.getStatus());
     List<ConditionState> conditionsBefore =

@@ -13,7 +13,8 @@ public final class StalledResources extends Collector {
   private final List<Supplier<Stream<? extends CustomResource<?, ?>>>> kinds =
       new CopyOnWriteArrayList<>();
 
-  void watch(Supplier<Stream<? extends CustomResource<?, ?>>> kind) {
+  /** Adds what lists all resources of a kind. */
+  public void watch(Supplier<Stream<? extends CustomResource<?, ?>>> kind) {
     kinds.add(kind);
   }
 
