@@ -37,7 +37,7 @@ public final class ClusterSetup {
   private Step preparation = _ -> {};
 
   /** What a test does with its cluster. */
-  interface Step {
+  public interface Step {
     void run(LocalCluster cluster) throws IOException;
   }
 
@@ -97,7 +97,7 @@ public final class ClusterSetup {
   }
 
   /** Lets the first gateway serve Qdrant's API on a free port. */
-  ClusterSetup qdrant() {
+  public ClusterSetup qdrant() {
     qdrantPorts = FreePorts.next(1);
     return this;
   }
@@ -109,7 +109,7 @@ public final class ClusterSetup {
   }
 
   /** Sets the command that runs the program, in place of today's build. */
-  ClusterSetup program(List<String> value) {
+  public ClusterSetup program(List<String> value) {
     program = value;
     return this;
   }
@@ -148,7 +148,7 @@ public final class ClusterSetup {
   }
 
   /** Starts the cluster, runs the test, and kills the cluster. A failure prints the logs. */
-  void run(Path directory, Step test) throws IOException {
+  public void run(Path directory, Step test) throws IOException {
     LocalCluster cluster = create(directory);
     try {
       preparation.run(cluster);

@@ -56,7 +56,8 @@ public final class KilledServer implements AutoCloseable {
     return start(data, command);
   }
 
-  private static KilledServer start(Path data, List<String> command) throws IOException {
+  /** The same with a whole command. */
+  public static KilledServer start(Path data, List<String> command) throws IOException {
     Process process =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(log(data).toFile()))

@@ -69,6 +69,15 @@ public final class Program {
     return List.copyOf(command);
   }
 
+  /** A command of this class with the collector and the compilers of a server, and more options. */
+  public static List<String> underLoad(List<String> command, List<String> options) {
+    var changed = new ArrayList<>(command);
+    changed.removeAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    changed.addAll(1, options);
+    changed.addAll(1, List.of("-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
+    return changed;
+  }
+
   /** The etcd that clusters are made with: that of {@code VECRAFT_ETCD}, or the one on the path. */
   public static Path etcd() {
     String named = System.getenv("VECRAFT_ETCD");

@@ -1,0 +1,2 @@
+/** The largest allowed requests, from many slow and vanishing clients at once. */
+package io.vecraft.e2e.storm;
