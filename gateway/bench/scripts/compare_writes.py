@@ -2,7 +2,7 @@
 """Compares the processor time and the syncs of a lone write with those of another build.
 
 It measures a single server, and a cluster with three journal nodes. Both builds run at once and
-take turns. The syncs are counted in a further turn, with strace. Prints JSON.
+take turns. The syncs are counted in further turns, with strace. Prints JSON.
 """
 
 from __future__ import annotations
@@ -84,15 +84,21 @@ def main() -> None:
     parser.add_argument("launcher", help="of the other build")
     parser.add_argument("--turns", type=int, default=9, help="as many precede them as a warm-up")
     parser.add_argument("--writes", type=int, default=400, help="in a turn")
+    parser.add_argument("--only", choices=("single", "cluster"))
     options = parser.parse_args()
     reporting.begin(vars(options))
     for started in single, cluster:
+        if options.only not in (None, started.__name__):
+            continue
         with started(str(running.LAUNCHER)) as this, started(options.launcher) as other:
             both = (this, other)
             for database in both:
                 database.client.call("PUT", PATH, {"dimension": DIMENSION})
             turns = [[d.cpu_ms(options.writes) for d in both] for _ in range(2 * options.turns)]
-            syncs = [[database.syncs(options.writes) for database in both]]
+            syncs = [
+                [database.syncs(options.writes) for database in both]
+                for _ in range(max(1, options.turns // 3))
+            ]
         name = started.__name__
         reporting.add("writes", reporting.compared(f"{name} cpu ms", turns[options.turns :]))
         reporting.add("writes", reporting.compared(f"{name} syncs", syncs))

@@ -1,0 +1,212 @@
+#!/usr/bin/env python3
+"""Offers a single server 1, 2 and 10 times the load that it can carry. Prints JSON.
+
+The load is searches for 1,000 hits with their vectors. They arrive at a fixed rate, whether or not
+earlier ones were answered, and none is repeated. A probe, a small search and a small write run
+beside them. The latency of a lone search is measured before the load, and five seconds after it.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import collections
+import contextlib
+import json
+import random
+import statistics
+import tempfile
+import time
+import urllib.parse
+from dataclasses import dataclass, field
+
+import reporting
+import running
+from rest import Client
+
+PATH = "/v1/collections/docs"
+DIMENSION = 768
+TIMEOUT_S = 30
+TIMED_OUT = 504
+REST_S = 5
+LAST_CHUNK = b"\r\n0\r\n\r\n"
+
+Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
+
+
+@dataclass
+class Caller:
+    """Opens a connection whenever all are busy. It reads answers without parsing them."""
+
+    port: int
+    idle: list[Connection] = field(default_factory=list)
+
+    async def call(self, line: str, body: bytes = b"") -> tuple[int, float]:
+        """The status, and the seconds until the last byte."""
+        began = time.monotonic()
+        reader, writer = (
+            self.idle.pop()
+            if self.idle
+            else await asyncio.open_connection("127.0.0.1", self.port, limit=1 << 20)
+        )
+        head = f"{line} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n"
+        writer.write(head.encode() + body)
+        try:
+            status = await asyncio.wait_for(self._read(reader), TIMEOUT_S)
+        except (asyncio.TimeoutError, OSError, EOFError):
+            writer.close()
+            return TIMED_OUT, time.monotonic() - began
+        self.idle.append((reader, writer))
+        return status, time.monotonic() - began
+
+    @staticmethod
+    async def _read(reader: asyncio.StreamReader) -> int:
+        head = (await reader.readuntil(b"\r\n\r\n")).lower()
+        if b"content-length:" in head:
+            await reader.readexactly(int(head.split(b"content-length:")[1].split(b"\r")[0]))
+        else:
+            end = b""
+            while end != LAST_CHUNK:
+                if not (part := await reader.read(1 << 20)):
+                    raise EOFError
+                end = (end + part[-len(LAST_CHUNK) :])[-len(LAST_CHUNK) :]
+        return int(head.split()[1])
+
+    def close(self) -> None:
+        while self.idle:
+            self.idle.pop()[1].close()
+
+
+class Load:
+    def __init__(self, port: int, hits: int) -> None:
+        self.port = port
+        self.hits = hits
+        self.values = random.Random(1)
+        self.rest_of_vector = json.dumps(vector(self.values)[1:])[1:]
+
+    def search(self, hits: int) -> bytes:
+        """Each has another vector, so the result cache answers none."""
+        first = self.values.gauss(0, 1)
+        include = '["metadata","vector"]' if hits == self.hits else "[]"
+        return f'{{"vector":[{first},{self.rest_of_vector},"k":{hits},"include":{include}}}'.encode()
+
+    async def closed(self, connections: int, seconds: float) -> list[float]:
+        """The latencies of callers that each wait for an answer before they ask again."""
+        latencies: list[float] = []
+        end = time.monotonic() + seconds
+
+        async def loop(caller: Caller) -> None:
+            while time.monotonic() < end:
+                status, took = await caller.call(f"POST {PATH}/search", self.search(self.hits))
+                if status != 200:
+                    raise RuntimeError(f"a search without overload got the status {status}")
+                latencies.append(took)
+
+        with contextlib.closing(Caller(self.port)) as caller:
+            await asyncio.gather(*(loop(caller) for _ in range(connections)))
+        return latencies
+
+    async def capacity(self, connections: int, seconds: float) -> float:
+        began = time.monotonic()
+        return len(await self.closed(connections, seconds)) / (time.monotonic() - began)
+
+    async def beside(self, name: str, end: float) -> dict[str, object]:
+        answers = []
+        with contextlib.closing(Caller(self.port)) as caller:
+            while time.monotonic() < end:
+                line, body = {
+                    "probe": ("GET /readyz", b""),
+                    "small search": (f"POST {PATH}/search", self.search(10)),
+                    "small write": (
+                        "POST /v1/collections/notes/vectors",
+                        b'{"vectors":[{"id":"a","vector":[1,2]}]}',
+                    ),
+                }[name]
+                answers.append(await caller.call(line, body))
+                await asyncio.sleep(0.2)
+        return {
+            f"{name} slowest ms": round(1e3 * max(took for _, took in answers)),
+            f"{name} failed": sum(status != 200 for status, _ in answers),
+        }
+
+    async def offer(self, rate: float, seconds: float) -> dict[str, object]:
+        began = time.monotonic()
+        names = ("probe", "small search", "small write")
+        others = asyncio.gather(*(self.beside(name, began + seconds) for name in names))
+        with contextlib.closing(Caller(self.port)) as caller:
+            calls = []
+            for number in range(max(1, round(rate * seconds))):
+                await asyncio.sleep(began + number / rate - time.monotonic())
+                body = self.search(self.hits)
+                calls.append(asyncio.create_task(caller.call(f"POST {PATH}/search", body)))
+            ended = time.monotonic()
+            answers = await asyncio.gather(*calls)
+        took = time.monotonic() - began
+        counts = collections.Counter(status for status, _ in answers)
+        row: dict[str, object] = {
+            "offered a second": len(answers) / max(seconds, ended - began),
+            "completed a second": counts[200] / max(seconds, took),
+            "refused %": 100 * counts[429] / len(answers),
+            "timed out %": 100 * counts[TIMED_OUT] / len(answers),
+            "other errors": len(answers) - counts[200] - counts[429] - counts[TIMED_OUT],
+            "answer median ms": median_ms([t for status, t in answers if status == 200]),
+            "refusal median ms": median_ms([t for status, t in answers if status == 429]),
+        }
+        for figures in await others:
+            row |= figures
+        await asyncio.sleep(ended + REST_S - time.monotonic())
+        return row
+
+
+def vector(values: random.Random) -> list[float]:
+    return [round(values.gauss(0, 1), 4) for _ in range(DIMENSION)]
+
+
+def median_ms(seconds: list[float]) -> int | None:
+    return round(1e3 * statistics.median(seconds)) if seconds else None
+
+
+def fill(client: Client, records: int) -> None:
+    values = random.Random(2)
+    client.call("PUT", "/v1/collections/notes", {"dimension": 2})
+    client.call("PUT", PATH, {"dimension": DIMENSION})
+    for first in range(0, records, 500):
+        batch = [
+            {"id": str(number), "vector": vector(values), "metadata": {"text": "x" * 1000}}
+            for number in range(first, min(first + 500, records))
+        ]
+        client.call("POST", f"{PATH}/vectors", {"vectors": batch, "ack": "applied"})
+    while any(
+        line.startswith("vecraft_storage_vectors_not_indexed") and not line.endswith(" 0.0")
+        for line in client.text("GET", "/metrics").splitlines()
+    ):
+        time.sleep(1)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--records", type=int, default=10_000)
+    parser.add_argument("--seconds", type=float, default=30, help="of each load")
+    parser.add_argument("--launcher", default=str(running.LAUNCHER), help="of another build")
+    options = parser.parse_args()
+    reporting.begin({"records": options.records, "seconds": options.seconds})
+    short = options.seconds / 6
+    with (
+        tempfile.TemporaryDirectory() as data,
+        running.server(data, launcher=options.launcher) as (endpoint, pid),
+    ):
+        fill(Client(endpoint), options.records)
+        load = Load(urllib.parse.urlsplit(endpoint).port or 0, options.records // 10)
+        running.warm_up([pid], lambda: asyncio.run(load.closed(4, short)), 4 * options.seconds)
+        best = max(asyncio.run(load.capacity(connections, 2 * short)) for connections in (2, 4, 8))
+        for times in (1, 2, 10):
+            before = median_ms(asyncio.run(load.closed(1, short)))
+            row = asyncio.run(load.offer(times * best, options.seconds))
+            after = median_ms(asyncio.run(load.closed(1, short)))
+            lone = {"lone ms before": before, "lone ms after": after}
+            reporting.add("loads", {"times": times, "capacity a second": best} | row | lone)
+    reporting.finish()
+
+
+if __name__ == "__main__":
+    main()
