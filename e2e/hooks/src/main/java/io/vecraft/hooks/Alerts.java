@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Has {@code promtool} check that the chart's alerts fire. The names and labels of all series are
@@ -105,12 +106,17 @@ public final class Alerts {
     Files.writeString(
         file,
         "rule_files: ['%s']\ntests:\n%s".formatted(home.resolve(RULES), String.join("", cases)));
-    String promtool = run(home.resolve("gateway/package/tool").toString(), "promtool");
-    run(promtool.lines().toList().getLast(), "test", "rules", file.toString());
+    run("promtool", "test", "rules", file.toString());
   }
 
   private static String run(String... command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process process;
+    try {
+      process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    } catch (IOException e) {
+      throw new TestAbortedException(
+          "promtool is needed: sudo apt install prometheus, or brew install prometheus", e);
+    }
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.onExit().join().exitValue() != 0) {
       throw new AssertionError(String.join(" ", command) + " has failed:\n" + output);
