@@ -261,7 +261,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
         ? Optional.empty()
         : new StopStep(pass.client, pass.resource.getSpec(), pass::allPods, clock)
             .run(workloads)
-            .map(ready -> ClusterReport.ofStop(pass.resource, ready, clock));
+            .map(found -> ClusterReport.ofStop(pass.resource, found, clock));
   }
 
   private WorkloadSteps.Desired desired(

@@ -2,26 +2,33 @@ package io.vecraft.operator.cluster;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.vecraft.crd.cluster.ArchiveSpec;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.operator.apply.Labels;
+import io.vecraft.operator.cluster.journal.LastUpload;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.report.ClusterReport;
 import io.vecraft.operator.cluster.report.Finding;
+import io.vecraft.operator.engine.JournalMoments;
+import java.net.HttpURLConnection;
 import java.time.Clock;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stops a cluster and starts it again. Each workload notes its size, since that may have come from
@@ -29,62 +36,142 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Gateways, query processors and the controller, so that nothing is written or repaired.
- *   <li>Storage nodes.
- *   <li>Journal nodes, after the time of two uploads to the archive.
+ *   <li>Storage nodes, after the {@link LastUpload} to the archive, which may need them.
+ *   <li>Journal nodes.
  *   <li>etcd.
  * </ol>
  */
 record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> pods, Clock clock) {
   private static final String SIZE = "vecraft.io/stopped-replicas";
+
+  /** Only earlier releases have written it. */
   private static final String SINCE = "vecraft.io/stopped-at";
+
+  /** On the first set of journal nodes, from the end of the gateways until the next start. */
+  private static final String UPLOAD = "vecraft.io/last-upload";
+
   private static final List<String> LAST =
       List.of(Component.STORAGE.text(), Component.JOURNAL.text(), Component.ETCD.text());
 
-  /** Returns the condition Ready; empty if the cluster is to run, and has its sizes. */
-  Optional<Finding> run(List<HasMetadata> workloads) {
+  /** Returns the conditions; empty if the cluster is to run, and has its sizes. */
+  Optional<List<Finding>> run(List<HasMetadata> workloads) {
+    Optional<HasMetadata> journal =
+        workloads.stream()
+            .filter(one -> component(one).equals(Component.JOURNAL.text()))
+            .findFirst();
     List<HasMetadata> stopped =
         workloads.stream()
             .filter(one -> one.getMetadata().getAnnotations().containsKey(SIZE))
             .toList();
     if (!spec.stops()) {
+      if (stopped.isEmpty()) {
+        return Optional.empty();
+      }
+      // This comes first, because the proof ends with the next write.
+      journal.ifPresent(set -> send(set, uploadPatch(null)));
       stopped.forEach(this::start);
-      return stopped.stream()
-          .findAny()
-          .map(_ -> ready(false, "Starting", "the cluster gets its Pods back"));
+      return Optional.of(List.of(ready(false, "Starting", "the cluster gets its Pods back")));
     }
     List<HasMetadata> running =
         workloads.stream().filter(one -> !stopped.contains(one) || size(one) > 0).toList();
+    List<Pod> alive =
+        pods.get().stream()
+            .filter(pod -> !Set.of("Failed", "Succeeded").contains(pod.getStatus().getPhase()))
+            .toList();
     Optional<HasMetadata> first =
-        Stream.concat(
-                running.stream(),
-                pods.get().stream()
-                    .filter(
-                        pod -> !Set.of("Failed", "Succeeded").contains(pod.getStatus().getPhase())))
+        Stream.concat(running.stream(), alive.stream())
             .min(Comparator.comparingInt(StopStep::turn));
-    if (first.isEmpty()) {
-      return Optional.of(ready(true, "Stopped", "the cluster has no Pods, and keeps its volumes"));
+    int turn = first.map(StopStep::turn).orElse(LAST.size());
+    Optional<LastUpload> upload = journal.filter(_ -> turn >= 0).flatMap(set -> upload(set, alive));
+    if (upload.filter(last -> !last.hasEnded()).isPresent()) {
+      return Optional.of(
+          List.of(
+              ready(
+                  false,
+                  "Stopping",
+                  "the journal nodes have not confirmed their last upload to the archive yet")));
     }
-    int turn = turn(first.get());
-    if (turn != LAST.indexOf(Component.JOURNAL.text()) || hasUploaded(stopped)) {
-      running.stream().filter(one -> turn(one) == turn).forEach(this::stop);
-    }
+    running.stream().filter(one -> turn(one) == turn).forEach(this::stop);
+    Finding ready =
+        first
+            .map(next -> ready(false, "Stopping", next.getMetadata().getName() + " stops next"))
+            .orElseGet(
+                () -> ready(true, "Stopped", "the cluster has no Pods, and keeps its volumes"));
     return Optional.of(
-        ready(false, "Stopping", first.get().getMetadata().getName() + " stops next"));
+        upload
+            .map(LastUpload::result)
+            .map(state ->
+                List.of(
+                    ready,
+                    new Finding(
+                        ClusterReport.ARCHIVE, state.isReady(), state.reason(), state.message())))
+            .orElse(List.of(ready)));
   }
 
-  private boolean hasUploaded(List<HasMetadata> stopped) {
-    long seconds = spec.archive() == null ? 0 : 2L * spec.archive().intervalSeconds();
-    return stopped.stream()
-        .noneMatch(one ->
-            Instant.parse(one.getMetadata().getAnnotations().get(SINCE))
-                .plusSeconds(seconds)
-                .isAfter(clock.instant()));
+  /**
+   * Continues the proof. There is none without an archive, or if an earlier release has stopped the
+   * journal.
+   */
+  private Optional<LastUpload> upload(HasMetadata journal, List<Pod> alive) {
+    Optional<LastUpload> noted =
+        Optional.ofNullable(journal.getMetadata().getAnnotations().get(UPLOAD))
+            .map(json -> client.getKubernetesSerialization().unmarshal(json, LastUpload.class));
+    ArchiveSpec archive = spec.archive();
+    if (archive == null || size(journal) == 0 || noted.filter(LastUpload::hasEnded).isPresent()) {
+      return noted.filter(LastUpload::hasEnded);
+    }
+    LastUpload next =
+        noted
+            .orElseGet(() -> LastUpload.begunAt(clock.instant()))
+            .after(
+                JournalMoments.of(journalNodes(alive)),
+                Duration.ofSeconds(archive.intervalSeconds()),
+                clock.instant());
+    if (!noted.equals(Optional.of(next))) {
+      ObjectNode patch = uploadPatch(client.getKubernetesSerialization().asJson(next));
+      // A pass with an outdated cache must not replace a newer state.
+      patch
+          .withObject("/metadata")
+          .put("resourceVersion", journal.getMetadata().getResourceVersion());
+      try {
+        send(journal, patch);
+      } catch (KubernetesClientException e) {
+        if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+          throw e;
+        }
+        return Optional.of(LastUpload.begunAt(clock.instant()));
+      }
+    }
+    return Optional.of(next);
+  }
+
+  private static ObjectNode uploadPatch(@Nullable String json) {
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    patch.withObject("/metadata/annotations").put(UPLOAD, json);
+    return patch;
+  }
+
+  private static List<HostAndPort> journalNodes(List<Pod> alive) {
+    return alive.stream()
+        .filter(pod ->
+            turn(pod) == LAST.indexOf(Component.JOURNAL.text())
+                && pod.getStatus().getPodIP() != null)
+        .flatMap(pod ->
+            pod.getSpec().getContainers().stream()
+                .flatMap(container -> container.getPorts().stream())
+                .filter(port -> "ops".equals(port.getName()))
+                .map(port ->
+                    HostAndPort.fromParts(pod.getStatus().getPodIP(), port.getContainerPort())))
+        .toList();
   }
 
   /** The label of a dedicated set begins with that of its role. */
   private static int turn(HasMetadata one) {
-    return LAST.indexOf(
-        one.getMetadata().getLabels().getOrDefault(Labels.COMPONENT, "").replaceFirst("-.*", ""));
+    return LAST.indexOf(component(one).replaceFirst("-.*", ""));
+  }
+
+  private static String component(HasMetadata one) {
+    return one.getMetadata().getLabels().getOrDefault(Labels.COMPONENT, "");
   }
 
   private static int size(HasMetadata one) {
@@ -99,8 +186,7 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
         .withObject("/metadata/annotations")
         .put(
             SIZE,
-            one.getMetadata().getAnnotations().getOrDefault(SIZE, Integer.toString(size(one))))
-        .put(SINCE, clock.instant().toString());
+            one.getMetadata().getAnnotations().getOrDefault(SIZE, Integer.toString(size(one))));
     patch.withObject("/spec").put("replicas", 0);
     if (one instanceof StatefulSet) {
       // Dedicated sets would delete their volumes as they shrink.

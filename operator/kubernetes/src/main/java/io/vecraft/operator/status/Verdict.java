@@ -28,6 +28,7 @@ public final class Verdict {
           "SecretInvalid",
           "SecretMissing",
           "TooMany",
+          "Unarchived",
           "Unsupported",
           "WritesRefused");
 

@@ -157,6 +157,7 @@ class PlatformTest {
     String volume = claim().getUid();
     delivery.commit(edit(manifests, IMAGE, IMAGE + "  stopped: true\n"));
     database.await(VecraftCluster.class, "main", "Ready", "Stopped");
+    database.await(VecraftCluster.class, "main", "ArchiveReady", "Archived");
     OneNode.await(
         "no Pod is left",
         () -> node.client().pods().inNamespace("platform").list().getItems().isEmpty());

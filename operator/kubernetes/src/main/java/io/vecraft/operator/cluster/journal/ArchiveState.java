@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  */
 public record ArchiveState(String reason, String message) {
   public static final String ARCHIVING = "Archiving";
+  static final String ARCHIVED = "Archived";
   public static final String BEHIND = "Behind";
   static final String GAP = "Gap";
   static final String MISSING = "Missing";
@@ -33,7 +34,7 @@ public record ArchiveState(String reason, String message) {
           "\\(status [34]\\d\\d \\w*\\); .*|the store answers, but .*|encrypted with key .*");
 
   public boolean isReady() {
-    return reason.equals(ARCHIVING);
+    return reason.equals(ARCHIVING) || reason.equals(ARCHIVED);
   }
 
   /**

@@ -231,17 +231,17 @@ public final class ClusterReport {
   }
 
   /** The status while a cluster stops, is stopped, or gets its Pods back. */
-  public static ClusterStatus ofStop(VecraftCluster resource, Finding ready, Clock clock) {
+  public static ClusterStatus ofStop(VecraftCluster resource, List<Finding> found, Clock clock) {
     ClusterStatus before =
         Objects.requireNonNullElse(
             resource.getStatus(),
             new ClusterStatus(0, null, null, null, null, null, null, null, null));
     long generation = resource.getMetadata().getGeneration();
     var conditions = new Conditions(before.conditions(), generation, clock);
-    conditions.add(ready.type(), ready.holds(), ready.reason(), ready.message());
+    found.forEach(f -> conditions.add(f.type(), f.holds(), f.reason(), f.message()));
     return new ClusterStatus(
         generation,
-        conditions.list(),
+        conditions.judged(),
         before.endpoint(),
         before.bootstrapKeySecret(),
         null,
