@@ -42,6 +42,7 @@ public final class Alerts {
 
   private final Set<String> series = new TreeSet<>();
   private final Set<String> covered = new TreeSet<>();
+  private final List<String> unserved = new ArrayList<>();
   private final List<String> cases = new ArrayList<>();
 
   /**
@@ -73,7 +74,7 @@ public final class Alerts {
     values.forEach((pattern, notation) -> {
       List<String> found = series.stream().filter(Pattern.compile(pattern).asPredicate()).toList();
       if (found.isEmpty()) {
-        throw new AssertionError(alert + ": no process has served a series like " + pattern);
+        unserved.add(alert + ": " + pattern);
       }
       found.forEach(one -> input.add("  - {series: '%s', values: '%s'}".formatted(one, notation)));
     });
@@ -89,6 +90,9 @@ public final class Alerts {
 
   /** Runs the cases, which must cover all of the chosen rules. */
   public void check(Predicate<String> chosen, Path scratch) throws IOException {
+    if (!unserved.isEmpty()) {
+      throw new AssertionError("no process has served such series: " + unserved);
+    }
     Path home = Path.of("").toAbsolutePath();
     while (!Files.exists(home.resolve(RULES))) {
       home = home.resolve("..").normalize();

@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,17 +45,23 @@ class AlertsTest {
 
   @Test
   void everyAlertFires() throws IOException {
-    Path issuers = directory.resolve("issuers.yaml");
+    Path issuers = directory.resolve("issuers.json");
     Files.writeString(
         issuers,
-        "issuers: [{name: sso, issuer: 'https://sso.example.org', audience: vecraft, keysUrl: 'http://127.0.0.1:%d/keys', maxGrants: [read]}]"
-            .formatted(FreePorts.next(1).getFirst()));
+        "{'issuers':[{'name':'sso','issuer':'sso','audience':'vecraft','keys_url':'http://127.0.0.1:%d/keys','max_grants':['read']}]}"
+            .formatted(FreePorts.next(1).getFirst())
+            .replace('\'', '"'));
+    Path key = Files.writeString(directory.resolve("admin.key"), "vk_" + UUID.randomUUID());
     new ClusterSetup()
+        .gateways(2)
         .qdrant()
         .environment(List.of("VECRAFT_ARCHIVE=" + directory.resolve("archive")))
-        .preparation(cluster ->
-            cluster.addOptions(
-                "gateway-1", List.of("--max-subscriptions=0", "--issuers=" + issuers)))
+        .preparation(cluster -> {
+          cluster.addOptions("gateway-1", List.of("--max-subscriptions=0"));
+          // A gateway with issuers requires keys.
+          cluster.addOptions(
+              "gateway-2", List.of("--issuers=" + issuers, "--admin-key-file=" + key));
+        })
         .run(directory.resolve("cluster"), this::use);
     ofGateways();
     ofTheJournal();
