@@ -16,8 +16,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,31 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A read ends when its caller has gone, long before its time limit. */
 class AbandonedReadsTest {
+  private static final String ENDED = "vecraft_gateway_read_seconds_count{level=\"strong\",} ";
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
-  private final Semaphore waiting = new Semaphore(0);
-  private final Semaphore ended = new Semaphore(0);
   private volatile boolean holds;
   private Standalone server;
   private RawHttp http;
 
-  /** Holds back the reads that have the long limit, until they give up. */
+  /** While it holds, nothing is applied, so strong reads wait. */
   private final class Gate implements ReplayGate {
     @Override
-    public void beforeBackground(int partition) throws InterruptedException {
-      while (holds) {
-        Thread.sleep(10);
-      }
-    }
-
-    @Override
     public boolean mayApply(int partition, Deadline deadline) throws InterruptedException {
-      if (holds && deadline.remainingNanos() > LIMIT.toNanos() / 2) {
-        waiting.release();
-        while (holds && !deadline.passed()) {
-          Thread.sleep(10);
-        }
-        ended.release();
+      while (holds && !deadline.passed()) {
+        Thread.sleep(10);
       }
       return !holds;
     }
@@ -61,6 +47,7 @@ class AbandonedReadsTest {
         Standalone.start(
             StandaloneConfig.builder(directory).port(0).gates(_ -> new Gate()).build());
     http = new RawHttp(server.port());
+    assertThat(http.send("PUT", "/v1/collections/c", "{\"dimension\":2}").status()).isEqualTo(201);
     String write = "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]}],\"ack\":\"%s\"}";
     assertThat(http.send("POST", "/v1/collections/c/vectors", write.formatted("applied")).status())
         .isEqualTo(200);
@@ -75,19 +62,26 @@ class AbandonedReadsTest {
     server.close();
   }
 
-  private void awaitTheEnd() throws InterruptedException {
-    assertThat(ended.tryAcquire(1, TimeUnit.MINUTES)).as("the read has ended").isTrue();
+  private void awaitMetrics(String... lines) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(() ->
-            assertThat(http.send("GET", "/metrics", "").text())
-                .contains(
-                    "vecraft_gateway_in_flight_requests 0.0",
-                    "vecraft_gateway_syncs_total{outcome=\"failed\",} 0.0"));
+        .untilAsserted(() -> assertThat(http.send("GET", "/metrics", "").text()).contains(lines));
+  }
+
+  private void awaitTheBeginning() {
+    awaitMetrics("vecraft_gateway_in_flight_requests 1.0", ENDED + "0.0");
+  }
+
+  /** A caller that leaves is no failure of the server. */
+  private void awaitTheEnd() {
+    awaitMetrics(
+        ENDED + "1.0",
+        "vecraft_process_request_memory_bytes 0.0",
+        "vecraft_gateway_syncs_total{outcome=\"failed\",} 0.0");
   }
 
   @Test
-  void overRest() throws IOException, InterruptedException {
+  void overRest() throws IOException {
     try (var socket = new Socket("127.0.0.1", server.port())) {
       List<String> headers =
           List.of("X-Consistency-Level: strong", "X-Timeout-Ms: " + LIMIT.toMillis());
@@ -96,13 +90,13 @@ class AbandonedReadsTest {
           .write(
               RawHttp.request(
                   "POST", "/v1/collections/c/vectors/scroll", headers, RawHttp.latin("{}")));
-      assertThat(waiting.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+      awaitTheBeginning();
     }
     awaitTheEnd();
   }
 
   @Test
-  void overGrpc() throws InterruptedException {
+  void overGrpc() {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     try {
@@ -110,7 +104,7 @@ class AbandonedReadsTest {
       request.getReadBuilder().setConsistencyLevel(io.vecraft.proto.api.ConsistencyLevel.STRONG);
       var call =
           RecordServiceGrpc.newFutureStub(channel).withDeadlineAfter(LIMIT).scroll(request.build());
-      assertThat(waiting.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+      awaitTheBeginning();
       call.cancel(true);
       awaitTheEnd();
     } finally {
