@@ -105,6 +105,7 @@ public final class RoutedJournal implements JournalApi, AutoCloseable {
     for (int round = 1; ; round++) {
       Map<String, JournalApi> now = nodes.of(partition);
       int expired = 0;
+      Optional<VecraftException> lost = Optional.empty();
       for (String node : leaders.order(partition, new ArrayList<>(now.keySet()))) {
         try {
           return question.apply(node, Objects.requireNonNull(now.get(node)));
@@ -115,12 +116,16 @@ public final class RoutedJournal implements JournalApi, AutoCloseable {
           expired += e.code() == ErrorCode.SNAPSHOT_EXPIRED ? 1 : 0;
           leaders.forget(partition, node);
           last = e;
+          // Only a leader says that records are lost, which explains why the others lack them.
+          if (e.code() == ErrorCode.DATA_DAMAGED && e.field().equals(Optional.of("from_offset"))) {
+            lost = Optional.of(e);
+          }
         }
       }
       long pause = policy.pauseNanos(round);
       boolean expiredEverywhere = expired > 0 && expired == now.size();
       if (expiredEverywhere || System.nanoTime() + pause - until >= 0) {
-        throw last;
+        throw lost.orElse(last);
       }
       pause(pause);
     }

@@ -172,6 +172,28 @@ final class RoutedJournalTest {
         .orElseThrow();
   }
 
+  @Test
+  void onlyALeaderSaysThatRecordsAreLost() {
+    long end = write(1).getOffset();
+    PullRequest beyond = PullRequest.newBuilder().setPartition(DATA).setFromOffset(end + 5).build();
+    Map<String, JournalApi> known = Map.copyOf(calls);
+    var brief = new RetryPolicy(Duration.ofMillis(200), POLICY.pauseMin(), POLICY.pauseMax());
+    try (var impatient = new RoutedJournal(_ -> known, CLUSTER::partitions, brief)) {
+      assertThatThrownBy(() -> impatient.pull(beyond)).hasMessageContaining("records were lost");
+
+      // Without a majority, the last node cannot know what it lacks.
+      String leader = leader();
+      stop(leader);
+      stop(nodes.keySet().iterator().next());
+      JournalServer left = nodes.values().iterator().next();
+      for (JournalApi asked : List.of(left, impatient)) {
+        assertThatThrownBy(() -> asked.pull(beyond))
+            .isInstanceOfSatisfying(
+                VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+      }
+    }
+  }
+
   private List<String> written() {
     var ids = new ArrayList<String>();
     long from = 1;

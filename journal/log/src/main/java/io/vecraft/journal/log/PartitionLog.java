@@ -15,6 +15,11 @@ public interface PartitionLog extends ReplicatedLog {
    */
   Optional<VecraftException> refusal();
 
+  /** Whether this replica leads, and has applied all that earlier leaders have committed. */
+  default boolean leads() {
+    return true;
+  }
+
   /** The segments under the log. */
   SegmentStore store();
 

@@ -1,8 +1,6 @@
 package io.vecraft.storage.node.feed;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.common.error.ErrorCode;
-import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -125,9 +123,14 @@ public final class Replays implements AutoCloseable {
         }
       }
       if (response.getNextOffset() <= next) {
-        throw new VecraftException(
-            ErrorCode.DATA_DAMAGED,
-            "SYSTEM ends at " + response.getLastOffset() + ", a checkpoint knows " + (offset - 1));
+        // This replica may only be behind. The call finds one that is not, or reports the loss.
+        var _ =
+            journal.pull(
+                PullRequest.newBuilder()
+                    .setPartition(Partitions.SYSTEM)
+                    .setFromOffset(offset)
+                    .setMaxRecords(1)
+                    .build());
       }
       next = response.getNextOffset();
     }

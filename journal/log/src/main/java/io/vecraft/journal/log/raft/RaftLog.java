@@ -174,6 +174,7 @@ public final class RaftLog implements PartitionLog {
   }
 
   /** Whether this replica believes to lead; another may, with a newer term. */
+  @Override
   public boolean leads() {
     return !closed && division.getInfo().isLeaderReady();
   }

@@ -94,13 +94,21 @@ record Partition(int number, PartitionLog log, AppendPipeline pipeline) {
   }
 
   private void requireReached(long from, Position end) {
-    if (from > end.offset() + 1) {
-      throw new VecraftException(
-          ErrorCode.DATA_DAMAGED,
-          "partition %d ends at offset %d, offset %d was asked for: records were lost"
-              .formatted(number, end.offset(), from),
-          "from_offset");
+    if (from <= end.offset() + 1) {
+      return;
     }
+    // After a power loss, a replica has its records again only when a leader has been elected.
+    // The position is read again, because it may be older than the lead.
+    if (!log.leads() || from <= log.committed().position().offset() + 1) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "this replica of partition %d has not reached offset %d yet".formatted(number, from - 1));
+    }
+    throw new VecraftException(
+        ErrorCode.DATA_DAMAGED,
+        "partition %d ends at offset %d, offset %d was asked for: records were lost"
+            .formatted(number, end.offset(), from),
+        "from_offset");
   }
 
   PartitionStatus status() {
