@@ -53,7 +53,7 @@ class Caller:
         writer.write(head.encode() + body)
         try:
             status = await asyncio.wait_for(self._read(reader), TIMEOUT_S)
-        except (asyncio.TimeoutError, OSError, EOFError):
+        except (OSError, EOFError):
             writer.close()
             return TIMED_OUT, time.monotonic() - began
         self.idle.append((reader, writer))
@@ -88,7 +88,8 @@ class Load:
         """Each has another vector, so the result cache answers none."""
         first = self.values.gauss(0, 1)
         include = '["metadata","vector"]' if hits == self.hits else "[]"
-        return f'{{"vector":[{first},{self.rest_of_vector},"k":{hits},"include":{include}}}'.encode()
+        body = f'{{"vector":[{first},{self.rest_of_vector},"k":{hits},"include":{include}}}'
+        return body.encode()
 
     async def closed(self, connections: int, seconds: float) -> list[float]:
         """The latencies of callers that each wait for an answer before they ask again."""
