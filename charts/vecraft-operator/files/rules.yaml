@@ -231,8 +231,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Two clusters with the identity of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} have written to its archive
-          description: Volumes were cloned or rolled back. The condition ArchiveReady names the last common version and the remedy.
+          summary: Another cluster writes in the place of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }}
+          description: Volumes were cloned or rolled back, or a lost site has returned. The condition ArchiveReady names the cause and the remedy.
       - alert: VecraftArchiveNotCleaned
         expr: >-
           max by (namespace, app_kubernetes_io_instance, pod)

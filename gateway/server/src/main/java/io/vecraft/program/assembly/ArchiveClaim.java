@@ -1,12 +1,15 @@
 package io.vecraft.program.assembly;
 
 import io.vecraft.common.Release;
+import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.Divergence;
 import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.Rivals;
+import io.vecraft.journal.archive.Succession;
 import io.vecraft.journal.archive.format.Claim;
 import io.vecraft.journal.archive.format.Claim.Kind;
 import io.vecraft.journal.archive.format.Claim.Writer;
@@ -20,6 +23,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -45,6 +49,9 @@ public final class ArchiveClaim {
   /** The operator recognizes a vanished archive by these words in {@code archive_problem}. */
   private static final String MISSING = "the archive is missing: ";
 
+  /** The operator recognizes a superseded database by these words. */
+  private static final String SUPERSEDED = "the database is superseded: ";
+
   private final ArchiveSettings settings;
   private final DataDirectory directory;
   private final EncryptedStore store;
@@ -61,6 +68,9 @@ public final class ArchiveClaim {
 
     /** The archive is that of another directory. */
     record Foreign(String problem) implements Verdict {}
+
+    /** Another database continues this one. */
+    record Superseded(String problem) implements Verdict {}
   }
 
   /** One that has not asked the store yet. */
@@ -92,6 +102,61 @@ public final class ArchiveClaim {
    * @param fork that is settled now
    */
   public record Taken(boolean isNew, Optional<Writer> previous, Optional<Fork> fork) {}
+
+  /**
+   * Stops the rivals of the database for good. {@link #take} has to follow.
+   *
+   * @param rival the id of one of them, by which a person confirms it
+   * @return the ids of all
+   */
+  public Set<String> supersede(String rival) {
+    Set<String> all = rivals().all();
+    if (!all.contains(rival)) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          "%s is no rival of database %s in %s, which has %s"
+              .formatted(rival, directory.id(), self.place(), all.isEmpty() ? "none" : all),
+          "supersede");
+    }
+    for (String other : all) {
+      Succession.of(archive.newest(other)).record(directory.id(), /* forced= */ true, self, 0);
+    }
+    return all;
+  }
+
+  /** Refuses a claim that would leave two databases which take changes. */
+  public void requireNoRival() {
+    Set<String> all;
+    try {
+      all = rivals().all();
+    } catch (VecraftException _) {
+      // A new claim also replaces one that is damaged.
+      return;
+    }
+    if (!all.isEmpty()) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          "database %s has a rival. To stop that one for good, and to do without its writes, add --supersede %s"
+              .formatted(directory.id(), all.iterator().next()));
+    }
+  }
+
+  Rivals rivals() {
+    return new Rivals(
+        archive,
+        directory.id(),
+        directory.identity().ancestors().stream().map(UUID::toString).toList());
+  }
+
+  void object(Succession succession) {
+    succession.object(self, directory.origin());
+  }
+
+  Verdict superseded(String successor) {
+    return new Verdict.Superseded(
+        ("%sdatabase %s continues it. This one takes no changes, but its records can be exported. Nothing is archived. To continue with this one instead, and without the writes of the other: %s --supersede %s")
+            .formatted(SUPERSEDED, successor, claimCommand(), successor));
+  }
 
   /** Makes the directory the one that is archived at the place; a running server notices it. */
   public Taken take() {

@@ -10,7 +10,9 @@ import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.Divergence;
 import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.Succession;
 import io.vecraft.journal.archive.store.StoreException;
+import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.program.assembly.ArchiveClaim.Verdict;
 import java.util.List;
 import java.util.Optional;
@@ -26,32 +28,58 @@ import org.slf4j.LoggerFactory;
 public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchive> {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimedArchive.class);
 
+  /** One of so many runs of the archiver looks whether a predecessor has come back. */
+  private static final int RUNS_PER_LOOK = 6;
+
   private final ArchiveSettings settings;
   private final JournalApi journal;
   private final DataDirectory directory;
   private final Supplier<ArchiveClaim> claim;
+  private final Fence fence;
 
   /** Empty until the store has responded. */
   private volatile Optional<Verdict> verdict = Optional.empty();
 
   private volatile Optional<Fork> fork = Optional.empty();
+  private volatile Optional<Fork> withPredecessor = Optional.empty();
 
   // Guarded by this.
   private Optional<List<String>> judged = Optional.empty();
   private Optional<String> divergedAfter = Optional.empty();
   private boolean replaced;
+  private long runs;
 
   /**
-   * One that has not asked the store yet.
+   * One that has not asked the store yet. From now on it may refuse changes of the journal.
    *
    * @param host as which a node of a cluster is known; empty for a single node
    */
   public ClaimedArchive(
-      ArchiveSettings settings, DataDirectory directory, JournalApi journal, String host) {
+      ArchiveSettings settings, DataDirectory directory, JournalServer journal, String host) {
     this.settings = settings;
     this.journal = journal;
     this.directory = directory;
     this.claim = Suppliers.memoize(() -> new ArchiveClaim(settings, directory, host));
+    // Only a database that an archive has seen can have a successor.
+    boolean holds = !directory.isSingleNode() && directory.mayBeArchived();
+    this.fence = new Fence(directory.successionNote(), holds, System::nanoTime);
+    journal.fencedBy(fence::refusal);
+  }
+
+  /** Whether changes wait until the claims have been listed. */
+  public boolean isHolding() {
+    return fence.isHolding();
+  }
+
+  public void askIfHolding() {
+    try {
+      if (fence.isHolding()) {
+        judge();
+      }
+    } catch (StoreException | VecraftException e) {
+      // The archiver reports a store that fails.
+      LOG.debug("the claims cannot be listed", e);
+    }
   }
 
   /** Opens the archive; an empty place becomes one, unless the journal was archived there. */
@@ -68,9 +96,21 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
   public synchronized boolean check() {
     judge();
     adoptKey();
+    if (runs++ % RUNS_PER_LOOK == 0 || withPredecessor.isPresent()) {
+      watchPredecessors();
+    }
     boolean was = replaced;
     replaced = false;
     return was;
+  }
+
+  private void watchPredecessors() {
+    try {
+      withPredecessor = claim.get().rivals().withPredecessor();
+    } catch (StoreException | VecraftException e) {
+      // The retired key of a predecessor is no reason to stop archiving.
+      LOG.debug("the claims of a predecessor cannot be read", e);
+    }
   }
 
   @Override
@@ -80,7 +120,21 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
   }
 
   private synchronized void judge() {
-    Claims claims = claim.get().list();
+    Claims claims;
+    try {
+      claims = claim.get().list();
+      Succession succession = claims.succession();
+      fence.judge(succession, () -> claim.get().object(succession));
+    } catch (RuntimeException e) {
+      fence.unreached(hasLeader());
+      if (isSuperseded()) {
+        return;
+      }
+      throw e;
+    }
+    if (isSuperseded()) {
+      return;
+    }
     boolean exists = claim.get().exists();
     if (exists && judged.equals(Optional.of(claims.names()))) {
       return;
@@ -96,6 +150,21 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
     judged = next instanceof Verdict.Missing ? Optional.empty() : Optional.of(claims.names());
   }
 
+  private boolean hasLeader() {
+    return journal.status().getPartitionsList().stream()
+        .anyMatch(one -> !one.getLeader().isEmpty());
+  }
+
+  /** Adopts the decision of the fence, if that has closed. */
+  private boolean isSuperseded() {
+    Optional<String> successor = fence.successor();
+    successor.ifPresent(id -> {
+      set(claim.get().superseded(id));
+      judged = Optional.empty();
+    });
+    return successor.isPresent();
+  }
+
   private void set(Verdict next) {
     if (verdict.equals(Optional.of(next))) {
       return;
@@ -105,6 +174,7 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
     switch (next) {
       case Verdict.Missing(String problem) -> LOG.error("{}", problem);
       case Verdict.Foreign(String problem) -> LOG.error("{}", problem);
+      case Verdict.Superseded(String problem) -> LOG.error("{}", problem);
       case Verdict.Permitted _ -> {}
     }
   }
@@ -114,6 +184,8 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
       case Verdict.Missing(String problem) ->
           throw new StoreException(StoreException.Kind.UNAVAILABLE, problem);
       case Verdict.Foreign(String problem) ->
+          throw new VecraftException(ErrorCode.CONFLICT, problem);
+      case Verdict.Superseded(String problem) ->
           throw new VecraftException(ErrorCode.CONFLICT, problem);
       case Verdict.Permitted _ -> {}
     }
@@ -150,7 +222,7 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
 
   @Override
   public Optional<String> problem() {
-    return fork.map(Fork::advise);
+    return fork.or(() -> withPredecessor).map(Fork::advise);
   }
 
   @Override
@@ -167,7 +239,10 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
     metrics.gauge(
         "vecraft_archive_forked",
         "1 if the archive belongs to another data directory, or two have written to it",
-        () -> is(Verdict.Foreign.class) || fork.isPresent() ? 1 : 0);
+        () ->
+            is(Verdict.Foreign.class) || is(Verdict.Superseded.class) || problem().isPresent()
+                ? 1
+                : 0);
   }
 
   private boolean is(Class<? extends Verdict> kind) {

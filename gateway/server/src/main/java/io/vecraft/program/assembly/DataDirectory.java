@@ -7,6 +7,7 @@ import io.vecraft.journal.archive.format.Claim;
 import io.vecraft.journal.archive.format.Claim.Writer;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.KnownArchives;
+import io.vecraft.journal.log.server.SuccessionNote;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -88,6 +89,20 @@ public record DataDirectory(Path path, boolean isSingleNode, ClusterIdentity ide
 
   KnownArchives archives() {
     return new KnownArchives(journal(), identity.clusterId());
+  }
+
+  /** Whether it was restored, or has been archived. */
+  boolean mayBeArchived() {
+    try {
+      return !identity.ancestors().isEmpty() || !archives().read().isEmpty();
+    } catch (VecraftException _) {
+      // The archiver reports the damaged file.
+      return true;
+    }
+  }
+
+  SuccessionNote successionNote() {
+    return new SuccessionNote(journal(), identity.clusterId());
   }
 
   /** How the database came to be. */

@@ -1,11 +1,14 @@
 package io.vecraft.program.recovery;
 
+import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.Descent;
+import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.Succession;
 import io.vecraft.program.assembly.ArchiveSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -82,11 +86,11 @@ public final class NewestDescendant {
               .formatted(CLUSTER),
           all);
     }
-    Descent newest =
-        withSuccessors(roots.getFirst(), all)
-            .max(Comparator.comparingLong(Descent::lastMs))
-            .orElseThrow();
-    if (first.isEmpty() && all.stream().anyMatch(copy -> copy.lastMs() > newest.lastMs())) {
+    Descent newest = end(roots.getFirst(), all, Set.of());
+    if (first.isEmpty()
+        && all.stream()
+            .anyMatch(copy ->
+                copy.lastMs() > newest.lastMs() && !end(copy, all, Set.of()).equals(newest))) {
       throw refusal(
           "a copy of database %s has outlived it; set %s to the one to continue"
               .formatted(newest.id(), CLUSTER),
@@ -95,10 +99,49 @@ public final class NewestDescendant {
     return Optional.of(newest);
   }
 
-  private static Stream<Descent> withSuccessors(Descent one, List<Descent> all) {
-    return Stream.concat(
-        Stream.of(one),
-        all.stream().filter(next -> next.succeeds(one)).flatMap(next -> withSuccessors(next, all)));
+  /**
+   * The last database that continues one. Times are compared only where no successor has left a
+   * record, as after an explicit restore, or one by an earlier release.
+   *
+   * @param passed the ids on the way to it
+   */
+  private static Descent end(Descent one, List<Descent> all, Set<String> passed) {
+    Succession succession = Succession.of(one.archive());
+    Optional<Fork> contest = succession.contest();
+    if (contest.isPresent()) {
+      throw refusal(
+          "%s. If both are lost, set %s to the successor, or restore a moment of the other one without restore.ifArchived"
+              .formatted(contest.get().advise(), CLUSTER),
+          all);
+    }
+    if (passed.contains(one.id())) {
+      throw refusal(
+          "databases have superseded each other; run 'vecraft archive claim --supersede ID' at the site that is to continue",
+          all);
+    }
+    Set<String> further = Sets.union(passed, Set.of(one.id()));
+    List<Descent> recorded =
+        all.stream()
+            .filter(next -> next.lastMs() > 0 && succession.successors().contains(next.id()))
+            .map(next -> end(next, all, further))
+            .distinct()
+            .toList();
+    if (recorded.size() > 1) {
+      throw refusal(
+          "database %s has several successors; set %s to the one to continue"
+              .formatted(one.id(), CLUSTER),
+          all);
+    }
+    return recorded.stream()
+        .findFirst()
+        .orElseGet(() ->
+            Stream.concat(
+                    Stream.of(one),
+                    all.stream()
+                        .filter(next -> next.succeeds(one) && !succession.hasNamed(next.id()))
+                        .map(next -> end(next, all, further)))
+                .max(Comparator.comparingLong(Descent::lastMs))
+                .orElseThrow());
   }
 
   /** Two databases that both take writes could never be joined again. */

@@ -31,6 +31,7 @@ import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.journal.log.server.SpaceSettings;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.AuditExpiry;
+import io.vecraft.program.assembly.ClaimedArchive;
 import io.vecraft.program.assembly.EngineConfigs;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.assembly.ProcessMetrics;
@@ -195,7 +196,7 @@ public final class JournalProcess implements AutoCloseable {
     JournalConfig config =
         FixedDedup.apply(settings.journal(partitions), node.meta(), isNamed(cluster, id));
     if (own.isEmpty() && isFirst(cluster, id)) {
-      RestoredCluster.write(cluster, settings, config, replica);
+      RestoredCluster.write(node.settings(), cluster, settings, config, replica);
     }
     JournalServer journal = node.add(JournalServer.openReplica(config, replica, clock));
     var place = new JournalNodeReplacement(id);
@@ -235,6 +236,7 @@ public final class JournalProcess implements AutoCloseable {
         AuditExpiry.start(
             journal, AuditExpiry.keep(settings.limits()), node.time(), settings.archiveCleaning()));
     journal.describeOrigin(node.add(new OriginWatch(cluster, settings.archive())));
+    Optional<ClaimedArchive> claimed = NodeArchive.claim(node, settings, journal);
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.
@@ -250,6 +252,7 @@ public final class JournalProcess implements AutoCloseable {
             node,
             settings,
             journal,
+            claimed,
             () ->
                 node.add(
                     JournalConnection.open(

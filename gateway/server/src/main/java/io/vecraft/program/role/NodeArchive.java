@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
@@ -16,13 +17,37 @@ import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.assembly.NoArchive;
 import io.vecraft.program.assembly.PinnedShards;
 import io.vecraft.program.assembly.ServedArchive;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The archiver of a journal node, if an archive is configured. */
 final class NodeArchive {
+  private static final Duration RETRY = Duration.ofMillis(500);
+
   private NodeArchive() {}
+
+  /** Fences the journal, which must not have been served yet, and begins to ask the archive. */
+  static Optional<ClaimedArchive> claim(
+      Node node, JournalProcess.Settings settings, JournalServer journal) {
+    var directory = new DataDirectory(settings.directory(), false, journal.identity());
+    return settings
+        .archive()
+        .map(archive -> {
+          var claimed =
+              new ClaimedArchive(archive, directory, journal, node.settings().advertise(1).host());
+          // The archiver starts later, and may run rarely.
+          var loop =
+              new BackgroundLoop(
+                  "claims",
+                  () -> claimed.isHolding() ? RETRY : Duration.ofDays(1),
+                  claimed::askIfHolding);
+          loop.wake();
+          node.add(loop).start();
+          return claimed;
+        });
+  }
 
   /**
    * Starts it, and returns the archive.
@@ -33,17 +58,16 @@ final class NodeArchive {
       Node node,
       JournalProcess.Settings settings,
       JournalServer journal,
+      Optional<ClaimedArchive> claimed,
       Supplier<JournalConnection> connection) {
-    if (settings.archive().isEmpty()) {
+    if (claimed.isEmpty()) {
       return new NoArchive(
           "the cluster has no archive: start its journal nodes with --archive PLACE, on Kubernetes"
               + " set spec.archive");
     }
-    ArchiveSettings archive = settings.archive().get();
+    ArchiveSettings archive = settings.archive().orElseThrow();
     JournalConnection all = connection.get();
-    var directory = new DataDirectory(settings.directory(), false, journal.identity());
-    var opener =
-        new ClaimedArchive(archive, directory, journal, node.settings().advertise(1).host());
+    ClaimedArchive opener = claimed.get();
     opener.register(node.metrics());
     var archiver =
         new Archiver(

@@ -18,11 +18,13 @@ import io.vecraft.journal.log.server.GrpcJournalService;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.journal.log.server.ReplicaConfig;
+import io.vecraft.program.assembly.ClaimedArchive;
 import io.vecraft.program.assembly.ProcessMetrics;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A journal node that is not in the shared pool: it has replicas of the partitions alone that
@@ -64,6 +66,7 @@ final class PoolJournal {
     JournalServer journal = node.add(JournalServer.openReplica(config, replica, shared.clock()));
     var maker = node.add(new PartitionMaker(journal, id, false, List.of()));
     node.add(JournalGroups.follow(shared.journal(), maker));
+    Optional<ClaimedArchive> claimed = NodeArchive.claim(node, settings, journal);
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.
@@ -78,7 +81,7 @@ final class PoolJournal {
             .setRaftAddress(raft.toString())
             .setPool(NodePool.stored(settings.pool())));
     // It never leads SYSTEM, and so is not asked for the archive.
-    ArchiveApi unused = NodeArchive.start(node, settings, journal, () -> shared);
+    ArchiveApi unused = NodeArchive.start(node, settings, journal, claimed, () -> shared);
     server.add(new GrpcJournalCleaning(node.add(journal.cleaner())));
     return address;
   }

@@ -2,6 +2,8 @@ package io.vecraft.program.role;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.Archive;
+import io.vecraft.journal.archive.format.Claim.Writer;
 import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.ReplicaConfig;
@@ -9,6 +11,7 @@ import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.recovery.DatabaseRestore;
 import io.vecraft.program.recovery.NewestDescendant;
 import io.vecraft.program.recovery.Past;
+import io.vecraft.program.recovery.Takeover;
 import io.vecraft.program.recovery.UnfinishedRestore;
 import io.vecraft.proto.journal.ClusterRecord;
 import java.time.Duration;
@@ -69,6 +72,7 @@ final class RestoredCluster {
 
   /** Writes the replicas of a first journal node, if the cluster begins with data. */
   static void write(
+      NodeSettings node,
       ClusterRecord cluster,
       JournalProcess.Settings settings,
       JournalConfig config,
@@ -76,14 +80,16 @@ final class RestoredCluster {
     if (!cluster.hasRestored()) {
       return;
     }
-    ArchiveSettings archive =
+    Optional<ArchiveSettings> continued =
         settings
             .archive()
             .filter(own ->
                 settings.ifArchived()
                     && own.databases().stream()
                         .anyMatch(
-                            one -> one.clusterId().equals(cluster.getRestored().getClusterId())))
+                            one -> one.clusterId().equals(cluster.getRestored().getClusterId())));
+    ArchiveSettings archive =
+        continued
             .or(() -> settings.restore().map(Past::archive))
             .orElseThrow(() ->
                 new VecraftException(
@@ -91,6 +97,14 @@ final class RestoredCluster {
                     "the cluster is created with the data of an archive, and --restore-from is"
                         + " missing",
                     "restore-from"));
+    if (continued.isPresent()) {
+      Archive place = archive.open();
+      var writer =
+          new Writer(
+              node.advertise(1).host(), settings.directory().toString(), "", place.toString());
+      new Takeover(place, cluster.getClusterId(), cluster.getRestored(), writer)
+          .run(archive.interval());
+    }
     DatabaseRestore restore = DatabaseRestore.of(archive, cluster.getRestored());
     LOG.info("restoring the journal of {} from {}", restore.moment(), archive.place());
     restore.writeReplicas(config, replica, new Progress(restore.records()));

@@ -8,6 +8,8 @@ import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.journal.catalog.store.SqliteMetaStore;
 import io.vecraft.journal.catalog.store.Transaction;
 import io.vecraft.journal.log.server.SpaceSettings;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.recovery.Past;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -32,6 +34,8 @@ final class JournalNodes implements AutoCloseable {
   private final Map<String, Ports> ports = new LinkedHashMap<>();
   private final Map<String, Node> running = new LinkedHashMap<>();
 
+  private Optional<ArchiveSettings> archive = Optional.empty();
+
   private record Ports(HostAndPort internal, HostAndPort raft) {}
 
   /** Nodes that have not been started; those of other names are spares. */
@@ -52,6 +56,13 @@ final class JournalNodes implements AutoCloseable {
             new Ports(
                 new HostAndPort("127.0.0.1", FreePorts.next()),
                 new HostAndPort("127.0.0.1", FreePorts.next())));
+  }
+
+  /**
+   * Has nodes archive there, and continue what it has. The file {@code clock} moves their clocks.
+   */
+  void continueArchive(ArchiveSettings place) {
+    archive = Optional.of(place);
   }
 
   HostAndPort address(String name) {
@@ -78,7 +89,7 @@ final class JournalNodes implements AutoCloseable {
             Optional.empty(),
             false,
             CLOCK_OFFSET,
-            Optional.empty());
+            archive.map(_ -> directory.resolve("clock")));
     var settings =
         new JournalProcess.Settings(
             Files.createDirectories(directory.resolve(name)),
@@ -91,10 +102,10 @@ final class JournalNodes implements AutoCloseable {
             1L << 30,
             1 << 20,
             SpaceSettings.DEFAULTS,
-            Optional.empty(),
+            archive,
             Duration.ofHours(1),
-            Optional.empty(),
-            false);
+            archive.map(place -> new Past(place, "latest", Optional.empty())),
+            archive.isPresent());
     var node = new Node("journal", common, store(_ -> {}));
     try {
       if (pool.equals(NodePool.SHARED)) {

@@ -136,7 +136,7 @@ class ArchiveClaimTest {
     Files.write(
         directory.resolve(
             "archive/c/" + claimOf("data").cluster().clusterId() + "/claims/" + claim.name()),
-        new Claim(claim.name(), there, claim.origin(), 0).write("test"));
+        new Claim(claim.name(), there, claim.origin(), 0, Optional.empty()).write("test"));
   }
 
   @Test

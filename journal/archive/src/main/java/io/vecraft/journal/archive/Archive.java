@@ -108,6 +108,12 @@ public final class Archive {
         program);
   }
 
+  /** The newest incarnation of a cluster, or the first if it has not written any. */
+  public ClusterArchive newest(String clusterId) {
+    List<ClusterArchive> all = has(clusterId) ? incarnations(clusterId) : List.of();
+    return all.isEmpty() ? cluster(clusterId, 1) : all.getLast();
+  }
+
   /** The newest incarnation of each cluster that has written to it. */
   public List<ClusterArchive> clusters() {
     var found = new ArrayList<ClusterArchive>();

@@ -98,9 +98,37 @@ public final class Claims {
 
   /** The earliest fork that is not settled. */
   public Optional<Fork> fork() {
-    return forks().stream()
-        .min(Comparator.comparingLong(Claim::common))
-        .map(claim -> new Fork(archive.clusterId(), claim.writer(), claim.common()));
+    return succession()
+        .fork()
+        .or(() ->
+            forks().stream()
+                .min(Comparator.comparingLong(Claim::common))
+                .map(claim ->
+                    new Fork(
+                        archive.clusterId(), claim.writer(), claim.common(), Optional.empty())));
+  }
+
+  public Succession succession() {
+    return new Succession(this);
+  }
+
+  ClusterArchive archive() {
+    return archive;
+  }
+
+  /** The oldest claim that the database has made itself. */
+  Optional<Claim> first() {
+    return of(Kind.AUTOMATIC, Kind.MANUAL, Kind.FORK, Kind.SEPARATED)
+        .findFirst()
+        .flatMap(this::find);
+  }
+
+  /** The claims of successors that follow a name, the oldest first. */
+  List<Claim> records(String after) {
+    return of(Kind.SUPERSEDED)
+        .filter(name -> name.compareTo(after) > 0)
+        .flatMap(name -> find(name).stream())
+        .toList();
   }
 
   /**
@@ -110,9 +138,20 @@ public final class Claims {
    * @param common as in {@link Claim}
    */
   public Claim add(Kind kind, Writer writer, String origin, long common, String after) {
+    return put(new Claim(nextName(kind, after), writer, origin, common, Optional.empty()));
+  }
+
+  void addRecord(Writer writer, long common, Claim.Successor successor) {
+    put(new Claim(nextName(Kind.SUPERSEDED, ""), writer, "", common, Optional.of(successor)));
+  }
+
+  private String nextName(Kind kind, String after) {
     String last =
         Stream.concat(names.stream(), Stream.of(after)).max(Comparator.naturalOrder()).orElse("");
-    var claim = new Claim(Claim.name(kind, Instant.now(), last), writer, origin, common);
+    return Claim.name(kind, Instant.now(), last);
+  }
+
+  private Claim put(Claim claim) {
     archive.store().put(folder(archive) + "/" + claim.name(), claim.write(archive.program()));
     return claim;
   }

@@ -26,8 +26,7 @@ public record Descent(
   public static final Duration MARK_PAUSE_MAX = Duration.ofMillis(MarkWriter.IDLE_MARK_MILLIS);
 
   public static Descent of(ClusterArchive archive) {
-    Claims claims = Claims.list(archive);
-    Optional<Claim> first = claims.names().stream().findFirst().flatMap(claims::find);
+    Optional<Claim> first = Claims.list(archive).first();
     return new Descent(
         archive,
         first
@@ -36,10 +35,14 @@ public record Descent(
             .map(origin -> origin.substring(Claim.RESTORED_FROM.length())),
         first.map(claim -> claim.writer().machine()).orElse(""),
         first.map(Claim::millis).orElse(0L),
-        archive.marks("", 1).stream()
-            .mapToLong(name -> Stamp.millis(Mark.stampOf(name)))
-            .max()
-            .orElse(0));
+        lastMs(archive));
+  }
+
+  static long lastMs(ClusterArchive archive) {
+    return archive.marks("", 1).stream()
+        .mapToLong(name -> Stamp.millis(Mark.stampOf(name)))
+        .max()
+        .orElse(0);
   }
 
   public String id() {

@@ -27,6 +27,7 @@ public final class Verdict {
           "NotRestorable",
           "SecretInvalid",
           "SecretMissing",
+          "Superseded",
           "TooMany",
           "Unarchived",
           "Unsupported",

@@ -72,11 +72,26 @@ public final class ArchiveCommand implements Runnable {
 
     @Mixin KeyFileOption keys = new KeyFileOption();
 
+    @Option(
+        names = "--supersede",
+        paramLabel = "ID",
+        description =
+            "Stop the database ID for good, which has superseded this one or was superseded by it. Its later writes are not merged.")
+    Optional<String> rival = Optional.empty();
+
     @Override
     public Integer call() {
       DataDirectory directory = DataDirectory.of(data);
-      ArchiveClaim.Taken taken = new ArchiveClaim(settings(), directory).take();
+      var claim = new ArchiveClaim(settings(), directory);
       var out = new Output(spec.commandLine().getOut());
+      if (rival.isPresent()) {
+        for (String other : claim.supersede(rival.get())) {
+          out.line("Database %s takes no more changes once it has reached the archive.", other);
+        }
+      } else {
+        claim.requireNoRival();
+      }
+      ArchiveClaim.Taken taken = claim.take();
       if (taken.isNew()) {
         out.line("%s had nothing of this database: a new archive begins there.", place);
       }

@@ -14,8 +14,10 @@ import java.util.UUID;
  * @param name of its object, {@code MILLIS-RANDOM.KIND}: later ones have greater names
  * @param origin how the database came to be, as in {@code restored from ID}
  * @param common of a fork: the last version that both journals share; 0 if that is not known
+ * @param successor of a claim of the kind {@code SUPERSEDED}
  */
-public record Claim(String name, Writer writer, String origin, long common) {
+public record Claim(
+    String name, Writer writer, String origin, long common, Optional<Successor> successor) {
   /** Begins the origin of a restored database, and is followed by the id of its source. */
   public static final String RESTORED_FROM = "restored from ";
 
@@ -30,7 +32,9 @@ public record Claim(String name, Writer writer, String origin, long common) {
     /** The directory was refused, and may be the one that the archive is meant for. */
     FORK,
     /** The directory has its own identity now, which settles its earlier forks. */
-    SEPARATED;
+    SEPARATED,
+    /** Another database continues this one. Releases up to 0.5.0 ignore it. */
+    SUPERSEDED;
 
     private String suffix() {
       return "." + name().toLowerCase(Locale.ROOT);
@@ -71,6 +75,14 @@ public record Claim(String name, Writer writer, String origin, long common) {
   }
 
   /**
+   * The database that continues another one.
+   *
+   * @param markMs the time of the newest mark that the other one had then
+   * @param forced whether a person has decided it
+   */
+  public record Successor(String id, long markMs, boolean forced) {}
+
+  /**
    * A new name.
    *
    * @param after the name is greater than this one, whatever the clock says; may be empty
@@ -105,6 +117,11 @@ public record Claim(String name, Writer writer, String origin, long common) {
     values.put("place", writer.place());
     values.put("origin", origin);
     values.put("common", Long.toString(common));
+    successor.ifPresent(next -> {
+      values.put("successor", next.id());
+      values.put("mark", Long.toString(next.markMs()));
+      values.put("forced", Boolean.toString(next.forced()));
+    });
     return TextObject.write(values);
   }
 
@@ -126,6 +143,13 @@ public record Claim(String name, Writer writer, String origin, long common) {
             values.getOrDefault("fingerprint", ""),
             values.getOrDefault("place", "")),
         values.getOrDefault("origin", ""),
-        TextObject.number(path, values, "common"));
+        TextObject.number(path, values, "common"),
+        Kind.of(name)
+            .filter(Kind.SUPERSEDED::equals)
+            .map(_ ->
+                new Successor(
+                    values.getOrDefault("successor", ""),
+                    TextObject.number(path, values, "mark"),
+                    Boolean.parseBoolean(values.get("forced")))));
   }
 }

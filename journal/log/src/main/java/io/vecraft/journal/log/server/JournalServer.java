@@ -50,6 +50,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * All partitions of a journal in one process: each a {@link io.vecraft.journal.log.LocalLog}, or
@@ -69,6 +70,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   private final PartitionRegistry partitions;
   private final Admission admission;
   private final OldSegments oldSegments;
+  private volatile Optional<Supplier<Optional<VecraftException>>> fence = Optional.empty();
   private volatile Optional<ArchiveProgress> archive = Optional.empty();
   private volatile Optional<Supplier<DatabaseOrigin>> origin = Optional.empty();
   private final Map<TailSession, Integer> tails = new ConcurrentHashMap<>();
@@ -239,26 +241,44 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   }
 
   private CompletableFuture<AppendBatchResponse> append(Partition partition, List<Append> appends) {
-    long limit = config.limits().appendBytes();
-    var fitting = appends.stream().filter(a -> a.getSerializedSize() <= limit).toList();
-    var added = partition.pipeline().add(fitting).iterator();
+    List<Optional<VecraftException>> refusals = appends.stream().map(this::refusal).toList();
+    var taken =
+        IntStream.range(0, appends.size())
+            .filter(i -> refusals.get(i).isEmpty())
+            .mapToObj(appends::get)
+            .toList();
+    var added = partition.pipeline().add(taken).iterator();
     List<CompletableFuture<AppendResult>> results =
-        appends.stream()
-            .map(a ->
-                a.getSerializedSize() <= limit
-                    ? added.next()
-                    : CompletableFuture.completedFuture(
-                        AppendPipeline.failure(
-                            ErrorCode.LIMIT_EXCEEDED,
-                            "an append of %d bytes, the limit is %d"
-                                .formatted(a.getSerializedSize(), limit),
-                            "")))
+        refusals.stream()
+            .map(refusal ->
+                refusal
+                    .map(e ->
+                        CompletableFuture.completedFuture(
+                            AppendPipeline.failure(e.code(), e.reason(), "")))
+                    .orElseGet(added::next))
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(done ->
             AppendBatchResponse.newBuilder()
                 .addAllResults(results.stream().map(CompletableFuture::resultNow).toList())
                 .build());
+  }
+
+  private Optional<VecraftException> refusal(Append append) {
+    long limit = config.limits().appendBytes();
+    if (append.getSerializedSize() > limit) {
+      return Optional.of(
+          new VecraftException(
+              ErrorCode.LIMIT_EXCEEDED,
+              "an append of %d bytes, the limit is %d"
+                  .formatted(append.getSerializedSize(), limit)));
+    }
+    return fence.filter(_ -> ClientChanges.areIn(append)).flatMap(Supplier::get);
+  }
+
+  /** Has the changes of clients refused whenever the fence gives a reason. It must not block. */
+  public void fencedBy(Supplier<Optional<VecraftException>> value) {
+    fence = Optional.of(value);
   }
 
   @Override

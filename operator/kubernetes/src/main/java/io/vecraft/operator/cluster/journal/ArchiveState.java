@@ -26,6 +26,7 @@ public record ArchiveState(String reason, String message) {
   private static final String GAP_PREFIX = "the archive has a gap: ";
 
   private static final String MISSING_PREFIX = "the archive is missing: ";
+  private static final String SUPERSEDED_PREFIX = "the database is superseded: ";
   private static final String FORK_PREFIX = "the archive has a fork: ";
 
   /** The ends of those problems that have advice for a person. */
@@ -44,7 +45,8 @@ public record ArchiveState(String reason, String message) {
    * @return empty if no journal node reports an archive
    */
   public static Optional<ArchiveState> of(JsonNode cluster) {
-    return ofProblem(cluster, MISSING, MISSING_PREFIX)
+    return ofProblem(cluster, "Superseded", SUPERSEDED_PREFIX)
+        .or(() -> ofProblem(cluster, MISSING, MISSING_PREFIX))
         .or(() -> ofProblem(cluster, FORKED, FORK_PREFIX))
         .or(() -> ofProblem(cluster, GAP, GAP_PREFIX))
         .or(() -> ofRefusal(cluster))

@@ -31,6 +31,8 @@ class ArchiveStateTest {
     String fork = "the archive has a fork: two data directories have the identity 1";
     assertThat(of(node.formatted(missing))).contains(new ArchiveState("Missing", missing));
     assertThat(of(node.formatted(fork))).contains(new ArchiveState("Forked", fork));
+    String superseded = "the database is superseded: database 2 continues it";
+    assertThat(of(node.formatted(superseded))).contains(new ArchiveState("Superseded", superseded));
   }
 
   @Test
