@@ -66,12 +66,14 @@ public final class Admission {
   }
 
   private final RequestMemory memory;
+  private final int cores;
   private final Map<Cost.Weight, Lane> lanes = new EnumMap<>(Cost.Weight.class);
   private final Map<Reason, LongAdder> refusals = new EnumMap<>(Reason.class);
   private final Cache<Object, Usual> kinds = CacheBuilder.newBuilder().maximumSize(KINDS).build();
 
   Admission(RequestMemory memory, int cores) {
     this.memory = memory;
+    this.cores = cores;
     lanes.put(Cost.Weight.LIGHT, new Lane(LIGHT_PLACES_PER_CORE * cores));
     lanes.put(Cost.Weight.HEAVY, new Lane(cores));
     lanes.put(Cost.Weight.LONG, new Lane(cores));
@@ -133,9 +135,6 @@ public final class Admission {
 
   /** Blocks until the turn has come, or refuses the request. */
   void enter(Turn turn, Deadline deadline) {
-    if (turn.weight() != Cost.Weight.LIGHT) {
-      Threads.addCarriers();
-    }
     if (!lane(turn).enter(turn, deadline)) {
       deadline.check("waiting for other requests");
       throw refused(
@@ -143,6 +142,15 @@ public final class Admission {
               "the server is overloaded, and the request would wait too long behind others")
           .withPause(turn.retryMs());
     }
+    // Further carriers make every wake-up dearer, so they come only when the others are all taken.
+    if (turn.weight() != Cost.Weight.LIGHT
+        && admitted(Cost.Weight.HEAVY) + admitted(Cost.Weight.LONG) >= cores) {
+      Threads.addCarriers();
+    }
+  }
+
+  private int admitted(Cost.Weight weight) {
+    return Objects.requireNonNull(lanes.get(weight)).admitted();
   }
 
   /**

@@ -59,6 +59,10 @@ final class Lane {
     return waiting;
   }
 
+  synchronized int admitted() {
+    return admitted.size();
+  }
+
   /** Blocks until the turn is admitted; false if it is refused. */
   boolean enter(Turn turn, Deadline deadline) {
     long patience = deadline.remainingNanos() / 2;
