@@ -23,6 +23,8 @@ from rest import Client
 VECTORS = 3_000
 DIMENSION = 384
 SEARCHES_A_TURN = 4_000
+# The speed of a shared machine changes within a second.
+SEARCHES_IN_A_ROW = 50
 PATH = "/v1/collections/docs"
 
 
@@ -34,11 +36,17 @@ class Server:
     def cpu_seconds(self) -> float:
         return float(running.cpu_seconds([self.pid]) - running.compiler_seconds([self.pid]))
 
-    def search_ms(self, queries: Sequence[bytes]) -> float:
-        before = self.cpu_seconds()
-        for i in range(SEARCHES_A_TURN):
-            self.client.text("POST", f"{PATH}/search", queries[i % len(queries)])
-        return 1e3 * (self.cpu_seconds() - before) / SEARCHES_A_TURN
+
+def search_ms(servers: Sequence[Server], queries: Sequence[bytes]) -> list[float]:
+    before = [server.cpu_seconds() for server in servers]
+    for first in range(0, SEARCHES_A_TURN, SEARCHES_IN_A_ROW):
+        for server in servers:
+            for i in range(first, first + SEARCHES_IN_A_ROW):
+                server.client.text("POST", f"{PATH}/search", queries[i % len(queries)])
+    return [
+        1e3 * (server.cpu_seconds() - seconds) / SEARCHES_A_TURN
+        for server, seconds in zip(servers, before, strict=True)
+    ]
 
 
 @contextlib.contextmanager
@@ -79,7 +87,7 @@ def main() -> None:
             for first in range(0, VECTORS, 500):
                 batch = {"vectors": records[first : first + 500]}
                 server.client.call("POST", f"{PATH}/vectors", batch)
-        turns = [[s.search_ms(queries) for s in servers] for _ in range(2 * options.turns)]
+        turns = [search_ms(servers, queries) for _ in range(2 * options.turns)]
     reporting.add("builds", reporting.compared("start s", starts))
     reporting.add("builds", reporting.compared("search cpu ms", turns[options.turns :]))
     reporting.finish()

@@ -14,7 +14,7 @@ import random
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 import reporting
@@ -23,6 +23,8 @@ from rest import Client
 
 DIMENSION = 384
 RECORDS = 200
+# The speed of a shared machine changes within a second.
+WRITES_IN_A_ROW = 20
 PATH = "/v1/collections/docs"
 CLUSTER = ("--storage=2", "--query=1", "--gateways=1")
 
@@ -32,21 +34,16 @@ class Database:
     pids: list[int]
     client: Client
 
-    def write(self, count: int) -> None:
+    def write(self, count: int, first: int = 0) -> None:
         """Replaces the same few records, so that little of the time goes to the index."""
-        values = random.Random(1)
-        for number in itertools.islice(itertools.cycle(range(RECORDS)), count):
+        values = random.Random(first)
+        for number in itertools.islice(itertools.cycle(range(RECORDS)), first, first + count):
             vector = [round(values.gauss(0, 1), 4) for _ in range(DIMENSION)]
             body = {"vectors": [{"id": str(number), "vector": vector}]}
             self.client.text("POST", f"{PATH}/vectors", body)
 
     def cpu_seconds(self) -> float:
         return float(running.cpu_seconds(self.pids) - running.compiler_seconds(self.pids))
-
-    def cpu_ms(self, writes: int) -> float:
-        before = self.cpu_seconds()
-        self.write(writes)
-        return 1e3 * (self.cpu_seconds() - before) / writes
 
     def syncs(self, writes: int) -> float:
         command = ["strace", "-fq", "-e", "fsync,fdatasync,msync", "-e", "status=successful"]
@@ -62,6 +59,17 @@ class Database:
             trace.wait()
             calls.seek(0)
             return sum("sync(" in call for call in calls) / writes
+
+
+def cpu_ms(databases: Sequence[Database], writes: int) -> list[float]:
+    before = [database.cpu_seconds() for database in databases]
+    for done in range(0, writes, WRITES_IN_A_ROW):
+        for database in databases:
+            database.write(min(WRITES_IN_A_ROW, writes - done), done)
+    return [
+        1e3 * (database.cpu_seconds() - seconds) / writes
+        for database, seconds in zip(databases, before, strict=True)
+    ]
 
 
 @contextlib.contextmanager
@@ -94,7 +102,7 @@ def main() -> None:
             both = (this, other)
             for database in both:
                 database.client.call("PUT", PATH, {"dimension": DIMENSION})
-            turns = [[d.cpu_ms(options.writes) for d in both] for _ in range(2 * options.turns)]
+            turns = [cpu_ms(both, options.writes) for _ in range(2 * options.turns)]
             syncs = [
                 [database.syncs(options.writes) for database in both]
                 for _ in range(max(1, options.turns // 3))

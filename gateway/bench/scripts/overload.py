@@ -4,6 +4,9 @@
 The load is searches for 1,000 hits with their vectors. They arrive at a fixed rate, whether or not
 earlier ones were answered, and none is repeated. A probe, a small search and a small write run
 beside them. The latency of a lone search is measured before the load, and five seconds after it.
+
+The speed of a machine drifts, so the capacity is measured before and after each load, by callers
+that wait for their answers. A row has the medians of all rounds, and the worst of the slowest.
 """
 
 from __future__ import annotations
@@ -13,6 +16,7 @@ import asyncio
 import collections
 import contextlib
 import json
+import os
 import random
 import statistics
 import tempfile
@@ -29,6 +33,8 @@ DIMENSION = 768
 TIMEOUT_S = 30
 TIMED_OUT = 504
 REST_S = 5
+CONNECTIONS = 2 * (os.cpu_count() or 1)
+BESIDE = ("probe", "small search", "small write")
 LAST_CHUNK = b"\r\n0\r\n\r\n"
 
 Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
@@ -107,11 +113,14 @@ class Load:
             await asyncio.gather(*(loop(caller) for _ in range(connections)))
         return latencies
 
-    async def capacity(self, connections: int, seconds: float) -> float:
+    async def capacity(self, seconds: float) -> float:
         began = time.monotonic()
-        return len(await self.closed(connections, seconds)) / (time.monotonic() - began)
+        others = asyncio.gather(*(self.beside(name, began + seconds) for name in BESIDE))
+        rate = len(await self.closed(CONNECTIONS, seconds)) / (time.monotonic() - began)
+        await others
+        return rate
 
-    async def beside(self, name: str, end: float) -> dict[str, object]:
+    async def beside(self, name: str, end: float) -> dict[str, float]:
         answers = []
         with contextlib.closing(Caller(self.port)) as caller:
             while time.monotonic() < end:
@@ -130,10 +139,9 @@ class Load:
             f"{name} failed": sum(status != 200 for status, _ in answers),
         }
 
-    async def offer(self, rate: float, seconds: float) -> dict[str, object]:
+    async def offer(self, rate: float, seconds: float) -> dict[str, float]:
         began = time.monotonic()
-        names = ("probe", "small search", "small write")
-        others = asyncio.gather(*(self.beside(name, began + seconds) for name in names))
+        others = asyncio.gather(*(self.beside(name, began + seconds) for name in BESIDE))
         with contextlib.closing(Caller(self.port)) as caller:
             calls = []
             for number in range(max(1, round(rate * seconds))):
@@ -144,7 +152,7 @@ class Load:
             answers = await asyncio.gather(*calls)
         took = time.monotonic() - began
         counts = collections.Counter(status for status, _ in answers)
-        row: dict[str, object] = {
+        row: dict[str, float] = {
             "offered a second": len(answers) / max(seconds, ended - began),
             "completed a second": counts[200] / max(seconds, took),
             "refused %": 100 * counts[429] / len(answers),
@@ -163,8 +171,8 @@ def vector(values: random.Random) -> list[float]:
     return [round(values.gauss(0, 1), 4) for _ in range(DIMENSION)]
 
 
-def median_ms(seconds: list[float]) -> int | None:
-    return round(1e3 * statistics.median(seconds)) if seconds else None
+def median_ms(seconds: list[float]) -> int:
+    return round(1e3 * statistics.median(seconds or [0]))
 
 
 def fill(client: Client, records: int) -> None:
@@ -184,28 +192,49 @@ def fill(client: Client, records: int) -> None:
         time.sleep(1)
 
 
+def measure(load: Load, times: int, seconds: float) -> dict[str, float]:
+    rates = [asyncio.run(load.capacity(seconds / 3))]
+    before = median_ms(asyncio.run(load.closed(1, seconds / 10)))
+    row = asyncio.run(load.offer(times * rates[0], seconds))
+    after = median_ms(asyncio.run(load.closed(1, seconds / 10)))
+    rates.append(asyncio.run(load.capacity(seconds / 3)))
+    share = 100 * row["completed a second"] / statistics.mean(rates)
+    return {"completed % of capacity": share} | row | {"lone after : before": after / before}
+
+
+def summary(rounds: list[dict[str, float]]) -> dict[str, float]:
+    def of(name: str) -> float:
+        values = [row[name] for row in rounds]
+        is_fault = any(word in name for word in ("slowest", "failed", "errors", "timed out"))
+        return max(values) if is_fault else statistics.median(values)
+
+    return {name: of(name) for name in rounds[0]}
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--records", type=int, default=10_000)
-    parser.add_argument("--seconds", type=float, default=30, help="of each load")
+    parser.add_argument("--seconds", type=float, default=15, help="of each load")
+    parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--launcher", default=str(running.LAUNCHER), help="of another build")
     options = parser.parse_args()
-    reporting.begin({"records": options.records, "seconds": options.seconds})
-    short = options.seconds / 6
+    reporting.begin({name: vars(options)[name] for name in ("records", "seconds", "rounds")})
     with (
         tempfile.TemporaryDirectory() as data,
-        running.server(data, launcher=options.launcher) as (endpoint, pid),
+        running.server(data, launcher=options.launcher) as (endpoint, _),
     ):
         fill(Client(endpoint), options.records)
         load = Load(urllib.parse.urlsplit(endpoint).port or 0, options.records // 10)
-        running.warm_up([pid], lambda: asyncio.run(load.closed(4, short)), 4 * options.seconds)
-        best = max(asyncio.run(load.capacity(connections, 2 * short)) for connections in (2, 4, 8))
-        for times in (1, 2, 10):
-            before = median_ms(asyncio.run(load.closed(1, short)))
-            row = asyncio.run(load.offer(times * best, options.seconds))
-            after = median_ms(asyncio.run(load.closed(1, short)))
-            lone = {"lone ms before": before, "lone ms after": after}
-            reporting.add("loads", {"times": times, "capacity a second": best} | row | lone)
+        # This lets the compiler see both answers and refusals.
+        rate = asyncio.run(load.capacity(options.seconds))
+        asyncio.run(load.offer(10 * rate, 2 * options.seconds))
+        measured: dict[int, list[dict[str, float]]] = {1: [], 2: [], 10: []}
+        for _ in range(options.rounds):
+            for times, rounds in measured.items():
+                rounds.append(measure(load, times, options.seconds))
+                reporting.add("rounds", {"times": times} | rounds[-1])
+        for times, rounds in measured.items():
+            reporting.add("loads", {"times": times} | summary(rounds))
     reporting.finish()
 
 

@@ -10,6 +10,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vecraft.common.Deadline;
 import io.vecraft.e2e.http.Rest;
 import java.io.IOException;
 import java.net.URI;
@@ -226,11 +227,17 @@ final class Storm {
       String id = new UUID(random.nextLong(), random.nextLong()).toString();
       int pauseMs = random.nextInt(2_000);
       try {
+        Deadline limit = Deadline.afterMillis(TIMEOUT_MS);
         Wire.Reply reply = shoot(shot, manner, id, pauseMs);
         note(shot, id, reply);
         outcomes.add(reply.status() == 0 ? "left" : "large " + reply.status());
         if (reply.status() > 429) {
-          outcomes.add(reply.status() + " for " + shot + ": " + kind(reply));
+          outcomes.add(
+              reply.status()
+                  + " for "
+                  + shot
+                  + (limit.passed() ? " at its time limit: " : ": ")
+                  + kind(reply));
         }
       } catch (IOException e) {
         outcomes.add("cut off: " + manner);
