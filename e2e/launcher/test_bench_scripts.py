@@ -32,7 +32,10 @@ RUNS = {
         "measure_follow.py --rows=20 --dimension=2 --seconds=2",
         {"first_copy": "follow_s", "under_load": "updates_per_s"},
     ),
-    "overload": ("overload.py --records=100 --seconds=1 --rounds=1", {"loads": "completed a second"}),
+    "overload": (
+        "overload.py --records=100 --seconds=1 --rounds=1",
+        {"loads": "completed a second"},
+    ),
     "passages": (
         "measure_passages.py set --bytes=2000 --model=hashing",
         {"growth": "large", "recall": "recall@10"},
