@@ -186,7 +186,7 @@ class ModelChangeTest {
                   .isEqualTo(wanted.put("id", id).toString()));
       assertThat(server.read(name, "bare").path("vector")).isEmpty();
       assertThat(server.read(name, "mute").path("passages")).isEmpty();
-      assertThat(server.read(name, "mute").path("vector")).isEmpty();
+      assertThat(server.read(name, "mute").path("vector").isEmpty()).isEqualTo(switched);
     }
   }
 
