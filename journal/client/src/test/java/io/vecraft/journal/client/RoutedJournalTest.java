@@ -186,6 +186,8 @@ final class RoutedJournalTest {
       stop(leader);
       stop(nodes.keySet().iterator().next());
       JournalServer left = nodes.values().iterator().next();
+      // It may have been elected in between, and then has to step down first.
+      await().atMost(Duration.ofMinutes(1)).until(() -> !left.leads(DATA));
       for (JournalApi asked : List.of(left, impatient)) {
         assertThatThrownBy(() -> asked.pull(beyond))
             .isInstanceOfSatisfying(
