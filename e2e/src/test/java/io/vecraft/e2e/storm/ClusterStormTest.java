@@ -21,7 +21,7 @@ class ClusterStormTest {
 
   @Test
   void noAllowedLoadEndsAProcess() throws IOException {
-    Storm.Size size = Storm.Size.chosen();
+    Storm.Size size = Storm.Size.chosen().inCluster();
     new ClusterSetup()
         .storages(2)
         .replicas(2)

@@ -45,6 +45,8 @@ final class Shots {
   private static final String WORDS = "heron weir river lamp ";
 
   private final int records;
+  private final int written;
+  private final int queries;
   private final int dimension;
   private final int bodyBytes;
   private final float[] vector;
@@ -54,10 +56,14 @@ final class Shots {
   /**
    * The shots for one size.
    *
-   * @param records of a collection, of a batch, and of a page
+   * @param records of a collection, and of a page
+   * @param written records of one upsert
+   * @param queries of one batch
    * @param bodyBytes the limit of a body
    */
-  Shots(int records, int dimension, int bodyBytes) {
+  Shots(int records, int written, int queries, int dimension, int bodyBytes) {
+    this.written = written;
+    this.queries = queries;
     this.records = records;
     this.dimension = dimension;
     this.bodyBytes = bodyBytes;
@@ -150,7 +156,7 @@ final class Shots {
         REST,
         "POST " + DOCS + "/search/batch",
         "{'vectors':%s,'exact':true,'include':[]}",
-        list(records / 2, _ -> numbers));
+        list(queries / 2, _ -> numbers));
     add(
         "queries",
         REST,
@@ -194,7 +200,7 @@ final class Shots {
   private void writes() {
     IntFunction<String> record = i -> "{\"id\":\"%s\",\"vector\":%s}".formatted(id(i), numbers);
     int large = (bodyBytes >> 20) - 1;
-    add("upsert", REST, "POST " + SINK + "/vectors", "{'vectors':%s}", list(records, record));
+    add("upsert", REST, "POST " + SINK + "/vectors", "{'vectors':%s}", list(written, record));
     add(
         "upsert of metadata",
         REST,
@@ -237,7 +243,7 @@ final class Shots {
         REST,
         "POST /v1/collections/texts/vectors",
         "{'vectors':%s}",
-        list(records, i -> "{\"id\":\"%d\",\"text\":\"%s\"}".formatted(i, WORDS)));
+        list(written, i -> "{\"id\":\"%d\",\"text\":\"%s\"}".formatted(i, WORDS)));
     add(
         "agent's write",
         REST,
@@ -255,12 +261,16 @@ final class Shots {
     many.getSearchBuilder().setCollection("docs").setK(2);
     for (int i = 0; i < records; i++) {
       Record record = Record.newBuilder().setId(id(i)).addAllVector(floats).build();
-      upsert.addRecords(record);
+      if (i < written) {
+        upsert.addRecords(record);
+      }
       if (i < records / 10) {
         commit.addOperationsBuilder().setCollection("sink").setUpsert(record);
       }
       get.addIds(Integer.toString(i));
-      many.addVectors(WireBytes.of(vector));
+      if (i < queries) {
+        many.addVectors(WireBytes.of(vector));
+      }
     }
     add("upsert", GRPC, NATIVE + "RecordService/Upsert", upsert);
     var zipped = new ByteArrayOutputStream();
@@ -332,7 +342,7 @@ final class Shots {
         "PUT /collections/sink/points",
         "{'points':%s}",
         list(
-            records,
+            written,
             i ->
                 "{\"id\":%s,\"vector\":%s}"
                     .formatted(i == 0 ? "\"" + Shot.MARK + "\"" : i, numbers)));
@@ -349,7 +359,7 @@ final class Shots {
 
     var dense = Points.DenseVector.newBuilder().addAllData(Floats.asList(vector)).build();
     var upsert = Points.UpsertPoints.newBuilder().setCollectionName("sink");
-    for (int i = 0; i < records; i++) {
+    for (int i = 0; i < written; i++) {
       var id = Common.PointId.newBuilder();
       Points.PointStruct.Builder point =
           upsert.addPointsBuilder().setId(i == 0 ? id.setUuid(Shot.MARK) : id.setNum(i));

@@ -51,17 +51,39 @@ final class Storm {
 
   /** {@code -Dvecraft.storm.full=true} chooses the default limits, as does the last tier. */
   record Size(
-      int records, int dimension, int bodyBytes, String heap, int connections, Duration time) {
+      int records,
+      int written,
+      int queries,
+      int dimension,
+      int bodyBytes,
+      String heap,
+      int connections,
+      Duration time) {
+    /** A cluster takes 8 MiB in one append, and gives a query processor 30 seconds. */
+    Size inCluster() {
+      return new Size(
+          records,
+          Math.min(written, 2_500),
+          Math.min(queries, 500),
+          dimension,
+          bodyBytes,
+          heap,
+          connections,
+          time);
+    }
+
     static Size chosen() {
       return Boolean.getBoolean("vecraft.storm.full") || Integer.getInteger("vecraft.scale", 1) >= 8
           ? new Size(
+              10_000,
+              10_000,
               10_000,
               768,
               64 << 20,
               "1g",
               300,
               Duration.ofSeconds(Long.getLong("vecraft.storm.seconds", 300)))
-          : new Size(1_000, 768, 8 << 20, "256m", 100, Duration.ofSeconds(15));
+          : new Size(1_000, 1_000, 1_000, 768, 8 << 20, "256m", 100, Duration.ofSeconds(15));
     }
   }
 
@@ -90,7 +112,7 @@ final class Storm {
   void run(Runnable calm) throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("%s, -Dvecraft.seed=%d%n", size, seed);
-    var shots = new Shots(size.records, size.dimension, size.bodyBytes);
+    var shots = new Shots(size.records, size.written, size.queries, size.dimension, size.bodyBytes);
     fill(shots);
     List<Shot> all = shots.all();
     for (Shot shot : all) {
