@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a database from taking changes after another one has {@linkplain Succession superseded} it.
  *
- * <p>An archive cannot tell a lost site from one that cannot reach it. So a database stops by
- * itself only if it finds the record at its start, and has not served without its archive before.
- * One that kept serving objects to the record, and only a person stops it.
+ * <p>In an archive, a lost site looks like one that cannot reach it. So a database stops by itself
+ * only if it finds the record at its start, and has not served without its archive before. One that
+ * kept serving objects to the record, and only a person stops it.
  *
  * <p>Safe for concurrent use, if one thread at a time calls {@link #judge}.
  */
@@ -68,7 +68,7 @@ final class Fence {
     try {
       return file.read();
     } catch (IOException | VecraftException e) {
-      LOG.warn("only the archive can tell whether this database is superseded: {}", e.toString());
+      LOG.warn("only the archive now shows whether this database is superseded: {}", e.toString());
       return "";
     }
   }
@@ -112,7 +112,7 @@ final class Fence {
   /**
    * Follows a listing of the claims.
    *
-   * @param object tells the archive that the database continues
+   * @param object records in the archive that the database continues
    */
   void judge(Succession succession, Runnable object) {
     Optional<Claim> standing = succession.standing();

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * @param readiness what must hold for {@code /readyz} to answer 200
  * @param store keeps sessions, tokens and the last uses of keys
  * @param places that erasures clean, besides the storage nodes
- * @param idleness tells background work when it may rest
+ * @param idleness decides when background work may rest
  */
 public record GatewayAssembly(
     ClusterAccess cluster,

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  * @param others the other storage nodes: asked for records of shards that this one does not have,
  *     when a transaction is decided
  * @param resources what the process uses of what it may have
- * @param idleness tells background work when it may rest
+ * @param idleness decides when background work may rest
  * @param gate holds replicas back in tests
  * @param onFailure called once when a replica cannot go on; ends the process in production
  */
