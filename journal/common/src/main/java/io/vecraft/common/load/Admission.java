@@ -147,6 +147,8 @@ public final class Admission {
         && admitted(Cost.Weight.HEAVY) + admitted(Cost.Weight.LONG) >= cores) {
       Threads.addCarriers();
     }
+    // This comes last, because a thread that waits for the lock of a lane would seem to be idle.
+    turn.begin();
   }
 
   private int admitted(Cost.Weight weight) {

@@ -78,7 +78,6 @@ final class Lane {
         LockSupport.parkNanos(this, Math.min(pause, givesUp - System.nanoTime()));
       }
     }
-    turn.begin();
     return turn.state() == Turn.State.ADMITTED;
   }
 
