@@ -259,6 +259,28 @@ def matrix() -> str:
     )
 
 
+def overload() -> str:
+    """Has a column for each load, because there are more figures than loads."""
+    loads = read("overload")["loads"]
+    lines = ([name, *(load[name] for load in loads)] for name in loads[0] if name != "times")
+    header = ["times the capacity", *(str(load["times"]) for load in loads)]
+    return f"These figures are of {origin('overload')}.\n\n{table(header, lines)}"
+
+
+def vanish() -> str:
+    titles = {
+        "killed": "machine of",
+        "writes longest_pause_ms": "writes paused ms",
+        "reads longest_pause_ms": "reads paused ms",
+        "writes failed": "failed writes",
+        "reads failed": "failed reads",
+        "follows_ms": "votes after ms",
+        "ready_ms": "ready after ms",
+    }
+    lines = ([kill.get(name, "") for name in titles] for kill in read("vanish")["kills"])
+    return f"These figures are of {origin('vanish')}.\n\n{table([*titles.values()], lines)}"
+
+
 FIGURES: dict[str, Callable[[], str]] = {
     **{f.__name__: f for f in (machine, summary, ratios, notebook, hybrid, libraries, server)},
     "protocols": lambda: cases(
@@ -276,6 +298,8 @@ FIGURES: dict[str, Callable[[], str]] = {
     "costs": lambda: whole("costs", "idle", "edits"),
     "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
     "journal": journal,
+    "overload": overload,
+    "vanish": vanish,
     "matrix": matrix,
     "shards": lambda: latencies(read("matrix")["shards"], "shards"),
 }
