@@ -24,7 +24,7 @@
     <module>journal/catalog</module>
     <module>journal/log</module>
     <module>journal/archive</module>
-    <module>journal/s3</module>
+    <module>journal/cloud</module>
     <module>journal/client</module>
     <module>dataplane/index</module>
     <module>dataplane/storage</module>
@@ -74,10 +74,13 @@
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
+    <azure.version>1.3.8</azure.version>
     <caffeine.version>3.3.1</caffeine.version>
     <errorprone.version>2.50.0</errorprone.version>
     <fabric8.version>7.8.0</fabric8.version>
     <gjf.version>2.0.0</gjf.version>
+    <google.auth.version>1.58.0</google.auth.version>
+    <google.http.version>2.2.0</google.http.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.generator.version>1.83.1</grpc.generator.version>
     <jackson.version>2.22.4</jackson.version>
@@ -110,6 +113,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${otel.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${awssdk.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.azure</groupId><artifactId>azure-sdk-bom</artifactId><version>${azure.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-common</artifactId><version>${project.version}</version></dependency>
@@ -117,7 +121,7 @@
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-catalog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-archive</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-cloud</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-journal-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-index</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-storage</artifactId><version>${project.version}</version></dependency>
@@ -176,6 +180,20 @@
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-9</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
+      <!-- google-cloud-storage wraps this client in 45 MB more. -->
+      <dependency><groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20260524-2.0.0</version></dependency>
+      <!-- The JDK's HTTP client is enough. -->
+      <dependency><groupId>com.google.api-client</groupId><artifactId>google-api-client</artifactId><version>2.9.2</version><exclusions>
+        <exclusion><groupId>com.google.http-client</groupId><artifactId>google-http-client-apache-v2</artifactId></exclusion>
+        <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions></dependency>
+      <dependency><groupId>com.google.auth</groupId><artifactId>google-auth-library-credentials</artifactId><version>${google.auth.version}</version></dependency>
+      <dependency><groupId>com.google.auth</groupId><artifactId>google-auth-library-oauth2-http</artifactId><version>${google.auth.version}</version></dependency>
+      <dependency><groupId>com.google.http-client</groupId><artifactId>google-http-client</artifactId><version>${google.http.version}</version><exclusions>
+        <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions></dependency>
+      <dependency><groupId>com.google.http-client</groupId><artifactId>google-http-client-gson</artifactId><version>${google.http.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.64.1</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.52.0</version></dependency>
@@ -184,6 +202,7 @@
         <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version>
         <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.19.0</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>4.4.0</version></dependency>
       <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>1.0.1.Final</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>

@@ -137,7 +137,7 @@ def s3_bucket(directory: Path, name: str) -> Iterator[str]:
         "jclouds.provider=transient-nio2\n"
     )
     java_home = subprocess.check_output([HOME / "vecraft", "java-home"], text=True).strip()
-    jar = HOME / "journal/s3/target/tools/s3proxy.jar"
+    jar = HOME / "journal/cloud/target/tools/s3proxy.jar"
     command = [f"{java_home}/bin/java", "-XX:TieredStopAtLevel=1", "-jar", jar, "--properties"]
 
     def created() -> bool:

@@ -70,7 +70,7 @@ class Checkout:
             self.write(name, text)
             (home / name).chmod(0o755)
         needs = ("ETCD", "MINIO", "CURL", "CHROMIUM", "NPM", "PGBOUNCER")
-        needs += ("ARGOCD", "HELM", "REDIS_SERVER", "TESSERACT")
+        needs += ("ARGOCD", "HELM", "REDIS_SERVER", "TESSERACT", "AZURITE", "FAKE_GCS_SERVER")
         self.environment = {f"VECRAFT_{need}": "true" for need in needs} | {
             "PATH": f"{home}/target/bin:{os.environ['PATH']}",
             "VECRAFT_POSTGRES": f"{home}/target/bin",

@@ -16,6 +16,8 @@ class Need(enum.Enum):
 
     ETCD = "there is no etcd (install etcd-server, or name the program in VECRAFT_ETCD)"
     MINIO = "there is no MinIO (install it, or name the program in VECRAFT_MINIO)"
+    AZURITE = "there is no Azurite (install npm, or name azurite-blob in VECRAFT_AZURITE)"
+    FAKE_GCS_SERVER = "there is no fake-gcs-server (install Go, or set VECRAFT_FAKE_GCS_SERVER)"
     ENGINE = "no container engine answers (start Docker, or set DOCKER_HOST)"
     CURL = "curl is not installed"
     CHROMIUM = "there is no Chromium (install it, or name it or Chrome in VECRAFT_CHROMIUM)"
@@ -41,7 +43,8 @@ class Need(enum.Enum):
         return shutil.which(os.environ.get(variable) or usual) is not None
 
 
-INSTALLABLE = (Need.ETCD, Need.MINIO, Need.HELM, Need.ARGOCD, Need.REDIS_SERVER)
+STORES = (Need.MINIO, Need.AZURITE, Need.FAKE_GCS_SERVER)
+INSTALLABLE = (Need.ETCD, *STORES, Need.HELM, Need.ARGOCD, Need.REDIS_SERVER)
 
 
 def postgres_folders() -> list[Path]:

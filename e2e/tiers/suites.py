@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from needs import Need
+from needs import STORES, Need
 
 HOME = Path(__file__).resolve().parents[2]
 WORK = HOME / ".vecraft"
@@ -139,8 +139,10 @@ def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
             suite, needs=(*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
         )
     if suite.target == "launcher" and tier is Tier.ALL:
-        more = (Need.MINIO, Need.CURL, Need.TESSERACT, Need.POSTGRES)
+        more = (*STORES, Need.CURL, Need.TESSERACT, Need.POSTGRES)
         return replace(suite, needs=(*suite.needs, *more))
+    if suite.target == "journal/cloud" and tier is Tier.ALL:
+        return replace(suite, needs=STORES)
     return suite
 
 

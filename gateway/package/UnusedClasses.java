@@ -16,17 +16,21 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 
 /**
- * Finds the classes of some libraries that no other class and no service file names, directly or through others.
+ * Finds the classes of some libraries that no other class and no service file names, directly or
+ * through others.
  *
- * <p>Every text in a class file counts as a reference, so a class that is loaded by its written name stays. A class
- * whose name is computed, or that only native code names, would be lost. Libraries that do either are not listed.
+ * <p>Every text in a class file counts as a reference, so a class that is loaded by its written
+ * name stays. A class whose name is computed, or that only native code names, would be lost.
+ * Libraries that do either are not listed.
  */
 final class UnusedClasses {
   private static final List<String> LIBRARIES =
       List.of(
+          "com/azure/",
           "com/google/",
           "com/linecorp/armeria/internal/shaded/fastutil/",
           "com/linecorp/armeria/internal/shaded/guava/",
+          "com/microsoft/aad/",
           "io/micrometer/",
           "io/netty/handler/",
           "io/qdrant/",
@@ -54,8 +58,9 @@ final class UnusedClasses {
   private UnusedClasses() {}
 
   /**
-   * Whether an entry is one that would keep all of Bouncy Castle, of which only Argon2 is used: its provider, its
-   * variants for later versions of Java, and its signature, which a changed jar would break.
+   * Whether an entry is one that would keep all of Bouncy Castle, of which only Argon2 is used: its
+   * provider, its variants for later versions of Java, and its signature, which a changed jar would
+   * break.
    */
   static boolean isOmitted(String jar, String entry) {
     return Path.of(jar).getFileName().toString().startsWith("bcprov-")
@@ -77,7 +82,8 @@ final class UnusedClasses {
           if (name.endsWith(SUFFIX)) {
             classes.add(name, jar.getInputStream(entry).readAllBytes());
           } else if (name.startsWith("META-INF/services/")) {
-            String text = new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8);
+            String text =
+                new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8);
             services.append(text).append('\n');
           }
         }
@@ -95,7 +101,8 @@ final class UnusedClasses {
   }
 
   private void add(String name, byte[] file) {
-    if (LIBRARIES.stream().anyMatch(name::startsWith) && EXCEPTIONS.stream().noneMatch(name::startsWith)) {
+    if (LIBRARIES.stream().anyMatch(name::startsWith)
+        && EXCEPTIONS.stream().noneMatch(name::startsWith)) {
       unnamed.put(name, file);
     } else {
       unread.push(file);

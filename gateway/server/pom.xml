@@ -19,7 +19,7 @@
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-control</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-archive</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-s3</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-cloud</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></dependency>

@@ -71,9 +71,10 @@ spec:
                     minimum: 0.0
                     type: "integer"
                   credentialsSecret:
-                    description: "Secret with accessKeyId and secretAccessKey, and\
-                      \ ca.crt if the store has a private authority; may be replaced.\
-                      \ With serviceAccount it may have ca.crt alone."
+                    description: "Secret with accessKeyId and secretAccessKey (S3),\
+                      \ credentials.json (Google) or accountKey (Azure), and ca.crt\
+                      \ if the store has a private authority; may be replaced. With\
+                      \ serviceAccount it may have ca.crt alone."
                     type: "string"
                   earlierDatabases:
                     description: "Ids of earlier databases of this resource in the\
@@ -96,10 +97,11 @@ spec:
                       \ if that gives access to the bucket."
                     type: "string"
                   url:
-                    description: "s3://BUCKET/PREFIX?region=REGION, and &endpoint=URL\
-                      \ if not AWS."
+                    description: "s3://BUCKET/PREFIX?region=REGION, gs://BUCKET/PREFIX\
+                      \ or az://ACCOUNT/CONTAINER/PREFIX; with the parameter endpoint=URL\
+                      \ for another store."
                     maxLength: 1024
-                    pattern: "^s3://[^/?@]+(/[^?]*)?([?].*)?$"
+                    pattern: "^(s3|gs|az)://[^/?@]+(/[^?]*)?([?].*)?$"
                     type: "string"
                   windowSeconds:
                     description: "Seconds that every moment is kept, at least 3600;\
@@ -5171,8 +5173,8 @@ spec:
                 properties:
                   checkpoints:
                     description: "Whether storage nodes start from the checkpoints\
-                      \ at url, or build their indexes again. When absent, they use\
-                      \ them only if archive.url is the same."
+                      \ at url, or build their indexes again. When absent, they start\
+                      \ from the checkpoints."
                     type: "boolean"
                   cluster:
                     description: "Id of the archived cluster, if the archive has several.\
@@ -5197,7 +5199,7 @@ spec:
                     description: "As archive.url. When absent, that archive is read,\
                       \ with its Secrets."
                     maxLength: 1024
-                    pattern: "^s3://[^/?@]+(/[^?]*)?([?].*)?$"
+                    pattern: "^(s3|gs|az)://[^/?@]+(/[^?]*)?([?].*)?$"
                     type: "string"
                 type: "object"
                 x-kubernetes-validations:

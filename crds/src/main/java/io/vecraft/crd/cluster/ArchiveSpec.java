@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Where the journal is archived.
  *
  * @param url of a bucket and a prefix
- * @param credentialsSecret name of a Secret with {@code accessKeyId} and {@code secretAccessKey}
+ * @param credentialsSecret name of a Secret with the files of the credentials
  * @param serviceAccount of the journal and storage Pods, for a workload identity
  * @param intervalSeconds between two uploads
  * @param windowSeconds how long every moment is kept; null: as the journal nodes do by default
@@ -29,10 +29,11 @@ public record ArchiveSpec(
     @Required
         @Size(max = 1024)
         @Pattern(ArchiveSpec.URL)
-        @JsonPropertyDescription("s3://BUCKET/PREFIX?region=REGION, and &endpoint=URL if not AWS.")
+        @JsonPropertyDescription(
+            "s3://BUCKET/PREFIX?region=REGION, gs://BUCKET/PREFIX or az://ACCOUNT/CONTAINER/PREFIX; with the parameter endpoint=URL for another store.")
         String url,
     @JsonPropertyDescription(
-            "Secret with accessKeyId and secretAccessKey, and ca.crt if the store has a private"
+            "Secret with accessKeyId and secretAccessKey (S3), credentials.json (Google) or accountKey (Azure), and ca.crt if the store has a private"
                 + " authority; may be replaced. With serviceAccount it may have ca.crt alone.")
         @Nullable String credentialsSecret,
     @JsonPropertyDescription(
@@ -59,7 +60,7 @@ public record ArchiveSpec(
     @JsonPropertyDescription(
             "Ids of earlier databases of this resource in the archive that it is not meant to continue.")
         @Nullable List<String> earlierDatabases) {
-  static final String URL = "^s3://[^/?@]+(/[^?]*)?([?].*)?$";
+  static final String URL = "^(s3|gs|az)://[^/?@]+(/[^?]*)?([?].*)?$";
   private static final int INTERVAL = 10;
 
   public ArchiveSpec {

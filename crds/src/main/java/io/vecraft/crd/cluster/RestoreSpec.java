@@ -12,11 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The data of a new cluster, from an archive. Ignored once the cluster exists.
  *
  * @param url of a bucket and a prefix; null: the cluster's own archive, with its Secrets
- * @param credentialsSecret name of a Secret with {@code accessKeyId} and {@code secretAccessKey}
+ * @param credentialsSecret name of a Secret with the files of the credentials
  * @param cluster id of the archived cluster; null: the only one
  * @param to the moment: a time, a version, the name of a snapshot, or {@code latest}
- * @param checkpoints whether storage nodes start from archived checkpoints; null: only from those
- *     in the cluster's own archive
+ * @param checkpoints whether storage nodes start from archived checkpoints; null: they do
  * @param keySecret name of a Secret with the key file {@code keys}
  * @param ifArchived whether an empty archive gives an empty cluster, and any other its newest
  *     descendant
@@ -41,7 +40,7 @@ public record RestoreSpec(
         String to,
     @JsonPropertyDescription(
             "Whether storage nodes start from the checkpoints at url, or build their indexes again."
-                + " When absent, they use them only if archive.url is the same.")
+                + " When absent, they start from the checkpoints.")
         @Nullable Boolean checkpoints,
     @JsonPropertyDescription("As archive.keySecret.") @Nullable String keySecret,
     @JsonPropertyDescription(

@@ -79,7 +79,8 @@ final class ReplicaProgress {
               isBuilding(replica),
               replica.getGraphOverloaded() && !isFarBehind(replica),
               bytes(replica.getSize()),
-              contents));
+              contents,
+              replica.getUnopened()));
     }
     return replicas;
   }

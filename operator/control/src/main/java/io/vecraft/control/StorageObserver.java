@@ -1,5 +1,6 @@
 package io.vecraft.control;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
@@ -43,6 +44,9 @@ final class StorageObserver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageObserver.class);
   private static final long ANSWER_SECONDS = 2;
 
+  /** Nodes that start together register within this time. The first must not get all shards. */
+  private static final long GATHERING_MS = 5_000;
+
   private final ControllerContext around;
   private final QuorumClock clock;
   private final Duration grace;
@@ -54,6 +58,8 @@ final class StorageObserver implements AutoCloseable {
 
   /** When a node was last there, or first missed. */
   private final Map<String, Long> seenNanos = new HashMap<>();
+
+  private Deadline gathered = Deadline.afterMillis(0);
 
   private StorageObserver(ControllerContext around, QuorumClock clock, Duration grace) {
     this.around = around;
@@ -85,6 +91,9 @@ final class StorageObserver implements AutoCloseable {
   List<ObservedNode> observe(Catalog catalog) throws InterruptedException {
     long now = quorumMillis();
     Map<String, NodeRegistration> here = registered;
+    if (!known.keySet().containsAll(here.keySet())) {
+      gathered = Deadline.afterMillis(GATHERING_MS);
+    }
     known.putAll(here);
     var names = new TreeSet<>(known.keySet());
     catalog
@@ -105,10 +114,20 @@ final class StorageObserver implements AutoCloseable {
               registration.map(NodePool::of),
               presence(name, report.isPresent(), here.containsKey(name)),
               report.map(r -> ReplicaProgress.bytes(r.getCapacity())).orElse(Bytes.UNKNOWN),
-              report.map(progress::of).orElse(Map.of())));
+              report.map(this::withoutEarly).map(progress::of).orElse(Map.of())));
     }
     forget(catalog, observed);
     return observed;
+  }
+
+  private ReportResponse withoutEarly(ReportResponse report) {
+    return gathered.passed()
+        ? report
+        : report.toBuilder()
+            .clearReplicas()
+            .addAllReplicas(
+                report.getReplicasList().stream().filter(one -> !one.getUnopened()).toList())
+            .build();
   }
 
   /** Names that nothing refers to any more are not remembered. */
@@ -165,7 +184,7 @@ final class StorageObserver implements AutoCloseable {
     return PlacementServiceGrpc.newBlockingStub(
             around.channels().to(HostAndPort.of(registration.getAddress())))
         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
-        .report(ReportRequest.getDefaultInstance());
+        .report(ReportRequest.newBuilder().setPlacesUnopened(true).build());
   }
 
   @Override

@@ -42,10 +42,14 @@ public record NodeSizes(Map<ShardId, Size> replicas, Size capacity) {
     return new NodeSizes(sizes, new Size(MemoryBudget.byFormula(uses), disk));
   }
 
-  /** The fuller of memory and disk with these of its replicas, in percent. */
-  int percentFull(Predicate<ShardId> counted) {
+  /**
+   * The fuller of memory and disk with these of its replicas, in percent.
+   *
+   * @param expected bytes of shards that are yet to be downloaded
+   */
+  int percentFull(Predicate<ShardId> counted, long expected) {
     long memory = 0;
-    long disk = 0;
+    long disk = expected;
     for (Map.Entry<ShardId, Size> replica : replicas.entrySet()) {
       if (counted.test(replica.getKey())) {
         memory += replica.getValue().memory();

@@ -35,6 +35,7 @@ import io.vecraft.storage.node.replica.CheckpointFiles;
 import io.vecraft.storage.node.replica.ReplicaRegistry;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.node.supervisor.Job;
+import io.vecraft.storage.node.supervisor.RestoredShards;
 import io.vecraft.storage.node.supervisor.Supervisor;
 import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ResourceUse;
@@ -101,9 +102,12 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     this.linkers =
         new Linkers(config.linkers(), registry::all, config.idleness(), config.onFailure());
     this.replays = new Replays(config, journal, clock, resolver, linkers);
-    this.retention = new JournalRetention(registry, replays::undecidedOffsets);
+
     this.supervisor =
         new Supervisor(config, directory, registry, opener, replays, this::checkpointSoon);
+    this.retention =
+        new JournalRetention(
+            registry, replays::undecidedOffsets, () -> !supervisor.restored().unopened().isEmpty());
     var parts = new NodeParts(config, directory, registry, supervisor, opener, retention, linkers);
     this.upkeep = new Upkeep(parts);
     this.measuring = parts.pacedLoop("measure", MEASURE_INTERVAL, this::measure);
@@ -266,6 +270,10 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return registry.find(shard).map(ShardReplica::passages).orElse(0L);
   }
 
+  public RestoredShards restored() {
+    return supervisor.restored();
+  }
+
   /** What the replicas take and what the node has for them. */
   public NodeSizes sizes() {
     return NodeSizes.of(registry.all(), config.resources().get());
@@ -279,7 +287,12 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private void measure() {
     unsaved = registry.all().stream().mapToLong(r -> r.measure(r.files()::behind).orElse(0L)).sum();
     Catalog catalog = registry.newest();
-    percentFull = OptionalInt.of(sizes().percentFull(shard -> stays(catalog, shard)));
+    percentFull =
+        OptionalInt.of(
+            sizes()
+                .percentFull(
+                    shard -> stays(catalog, shard),
+                    restored().expectedBytes(config.others().get().size() + 1)));
   }
 
   /** A replica that moves counts on one of its two nodes, and records that are split count once. */

@@ -52,7 +52,14 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
     calls.answer(
         observer,
         deadline -> {
-          ReportResponse.Builder report = NodeReports.of(node);
+          var report = ReportResponse.newBuilder();
+          if (request.getPlacesUnopened()) {
+            node.restored().expectPlacement();
+            // First, so that a shard which is opened meanwhile is in both lists, and not in
+            // neither.
+            report.addAllReplicas(NodeReports.unopened(node));
+          }
+          report.mergeFrom(NodeReports.of(node).build());
           if (request.getNeedsAtStamp() > 0) {
             node.awaitCatalog(request.getNeedsAtStamp(), deadline);
             report.setJournalNeeds(needs());

@@ -9,6 +9,7 @@ import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.shard.read.TenantSpread;
+import java.util.List;
 import java.util.Optional;
 
 /** What a controller learns of a storage node. */
@@ -22,6 +23,18 @@ public final class NodeReports {
         .setNode(node.name())
         .setCapacity(wire(sizes.capacity()))
         .addAllReplicas(EachReplica.read(node::replicas, replica -> report(node, replica, sizes)));
+  }
+
+  /** The restored shards that it has not opened yet. */
+  static List<ReplicaReport> unopened(StorageNode node) {
+    return node.restored().unopened().entrySet().stream()
+        .map(shard ->
+            ReplicaReport.newBuilder()
+                .setShard(WireReads.toWire(shard.getKey()))
+                .setUnopened(true)
+                .setSize(MemoryAndDisk.newBuilder().setDiskBytes(shard.getValue()))
+                .build())
+        .toList();
   }
 
   private static ReplicaReport report(StorageNode node, ShardReader replica, NodeSizes sizes) {

@@ -62,6 +62,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     logs.getLogger("io.etcd.jetcd.impl").setLevel(Level.ERROR);
     // Its errors are events of the protocol; one that matters ends the process with our message.
     logs.getLogger("org.apache.ratis").setLevel(level("VECRAFT_RATIS_LOG_LEVEL", Level.OFF));
+    // They log each exception that they throw, also for an object that may well be missing.
+    List.of("com.azure", "com.microsoft.aad")
+        .forEach(name -> logs.getLogger(name).setLevel(Level.OFF));
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 

@@ -154,7 +154,21 @@ public final class ClusterResponses {
                       .field("id", TEXT, DatabaseOrigin.Earlier::getId)
                       .field("machine", TEXT, DatabaseOrigin.Earlier::getMachine)
                       .field("ended", TIME, DatabaseOrigin.Earlier::getEndedMs)),
-              DatabaseOrigin::getEarlierList);
+              DatabaseOrigin::getEarlierList)
+          .ifAny(
+              "retries_from",
+              TIME.about(
+                  "The journal had no room for the whole deduplication window, so retries of earlier requests are applied again"),
+              origin -> Stamp.millis(origin.getRetriesFromStamp()))
+          .ifAny(
+              "needs_source",
+              BOOL.about(
+                  "The archive is still copying objects of the restored database, whose folder must be kept"),
+              DatabaseOrigin::getNeedsSource)
+          .ifAny(
+              "source_problem",
+              TEXT.about("Why the last attempt to copy them has failed"),
+              DatabaseOrigin::getSourceProblem);
 
   public static final ResponseTable<State> CLUSTER =
       new ResponseTable<State>("Cluster")
@@ -180,7 +194,10 @@ public final class ClusterResponses {
                   s.cluster.journal().getDisksList().stream()
                       .filter(DiskStatus::hasOrigin)
                       .map(DiskStatus::getOrigin)
-                      .min(Comparator.comparing(DatabaseOrigin::getUnchecked)))
+                      .min(
+                          Comparator.comparing(DatabaseOrigin::getNeedsSource)
+                              .thenComparing(origin -> origin.getSourceProblem().isEmpty())
+                              .thenComparing(DatabaseOrigin::getUnchecked)))
           .field("journal_nodes", list(JOURNAL_NODE), s -> s.cluster.journal().getDisksList());
 
   public static final ResponseTable<Written<Drain>> DRAIN =

@@ -86,7 +86,7 @@ public final class ArchiveClaim {
     this.settings = settings;
     this.directory = directory;
     this.store = settings.store();
-    this.archive = Archive.at(store, Release.VERSION);
+    this.archive = Archive.at(settings.inheriting(store), Release.VERSION);
     Writer writer = directory.writer(store.toString());
     this.self =
         host.startsWith(writer.machine() + ".")
@@ -185,7 +185,7 @@ public final class ArchiveClaim {
 
   /** The same with a guard that runs before each call of the store. */
   ClusterArchive guarded(Runnable guard) {
-    return Archive.at(new GuardedStore(store, guard), Release.VERSION)
+    return Archive.at(settings.inheriting(new GuardedStore(store, guard)), Release.VERSION)
         .cluster(directory.id(), directory.identity().incarnation());
   }
 

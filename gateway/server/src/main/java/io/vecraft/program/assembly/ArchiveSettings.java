@@ -9,10 +9,10 @@ import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.store.DirectoryStore;
 import io.vecraft.journal.archive.store.EncryptedStore;
+import io.vecraft.journal.archive.store.InheritingStore;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.clock.MachineTime;
-import io.vecraft.journal.s3.S3Location;
-import io.vecraft.journal.s3.S3Store;
+import io.vecraft.journal.cloud.BucketLocation;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.RestorePoint;
 import java.net.URI;
@@ -25,16 +25,18 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Where an archive is, and how it is used.
  *
- * @param place a directory, its {@code file:} URL, or {@code s3://BUCKET/PREFIX}
+ * @param place a directory, its {@code file:} URL, or a {@link BucketLocation}
  * @param interval between two uploads, 1 to 300 seconds
- * @param credentials directory of the files {@code accessKeyId} and {@code secretAccessKey}; empty:
- *     credentials are found as by other programs that use S3
+ * @param credentials directory of their files; empty: the library of the cloud finds them
  * @param window how far back every moment is kept, an hour to ten years; zero: without end
  * @param keyFile with the keys of an encrypted archive
+ * @param source the archive that a cluster is restored from, where this one finds the objects that
+ *     it has not copied yet
  */
 public record ArchiveSettings(
     String place,
@@ -42,14 +44,15 @@ public record ArchiveSettings(
     Optional<Path> credentials,
     Duration window,
     CheckpointSettings checkpoints,
-    Optional<Path> keyFile) {
+    Optional<Path> keyFile,
+    Optional<ArchiveSettings> source) {
   public static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10);
   public static final Duration WINDOW_DEFAULT = Duration.ofDays(7);
 
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(300);
   private static final Duration WINDOW_MIN = Duration.ofHours(1);
   private static final Duration WINDOW_MAX = Duration.ofDays(3_650);
-  private static final String S3 = "s3:";
+
   private static final String FILE = "file:";
   private static final Pattern URL = Pattern.compile("([a-z][a-z0-9+]+):.*");
 
@@ -57,12 +60,13 @@ public record ArchiveSettings(
     if (place.isBlank()) {
       throw new IllegalArgumentException("the place of the archive is empty");
     }
-    if (place.startsWith(S3)) {
-      // Says what is wrong with it.
-      S3Location unused = S3Location.parse(place);
+    if (BucketLocation.isOne(place)) { // Says what is wrong with it.
+      BucketLocation unused = BucketLocation.parse(place);
     } else if (URL.matcher(place).matches() && !place.startsWith(FILE)) {
       throw new IllegalArgumentException(
-          "an archive is a directory or s3://BUCKET/PREFIX, not \"" + place + "\"");
+          "an archive is a directory, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or az://ACCOUNT/CONTAINER/PREFIX, not \""
+              + place
+              + "\"");
     }
     if (interval.compareTo(Duration.ofSeconds(1)) < 0 || interval.compareTo(INTERVAL_MAX) > 0) {
       throw new IllegalArgumentException(
@@ -80,7 +84,14 @@ public record ArchiveSettings(
   /** Settings with the usual checkpoints. */
   public ArchiveSettings(
       String place, Duration interval, Optional<Path> credentials, Duration window) {
-    this(place, interval, credentials, window, CheckpointSettings.DEFAULTS, Optional.empty());
+    this(
+        place,
+        interval,
+        credentials,
+        window,
+        CheckpointSettings.DEFAULTS,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Settings with the usual window. */
@@ -95,31 +106,53 @@ public record ArchiveSettings(
 
   /** The same with other checkpoints. */
   public ArchiveSettings with(CheckpointSettings other) {
-    return new ArchiveSettings(place, interval, credentials, window, other, keyFile);
+    return new ArchiveSettings(place, interval, credentials, window, other, keyFile, source);
   }
 
   /** The same with a key file, which is read at each use. */
   public ArchiveSettings withKeys(Optional<Path> file) {
-    return new ArchiveSettings(place, interval, credentials, window, checkpoints, file);
+    return new ArchiveSettings(place, interval, credentials, window, checkpoints, file, source);
+  }
+
+  /** The same for a cluster that may have been restored from another archive. */
+  public ArchiveSettings withSource(Optional<ArchiveSettings> other) {
+    return new ArchiveSettings(
+        place,
+        interval,
+        credentials,
+        window,
+        checkpoints,
+        keyFile,
+        other.filter(one -> !one.equals(this)));
   }
 
   /** Opens the archive, which is created in an empty place. */
   public Archive create() {
-    return Archive.create(store(), Release.VERSION);
+    return Archive.create(inheriting(store()), Release.VERSION);
   }
 
   /** The archive of a cluster, for a reader: an empty place stays empty. */
   public ClusterArchive of(ClusterRecord cluster) {
-    return Archive.at(store(), Release.VERSION)
-        .cluster(cluster.getClusterId(), cluster.getIncarnation());
+    return at().cluster(cluster.getClusterId(), cluster.getIncarnation());
+  }
+
+  /** The archive that the place has or may get; the store is not asked. */
+  public Archive at() {
+    return Archive.at(inheriting(store()), Release.VERSION);
+  }
+
+  /** This archive and its source, each opened when it is first needed. */
+  public List<Supplier<Archive>> withItsSource() {
+    return Stream.concat(Stream.of(this), source.stream())
+        .<Supplier<Archive>>map(one -> Suppliers.memoize(one::at))
+        .toList();
   }
 
   /** The checkpoints with which a restored cluster may begin; the store is not asked yet. */
   public CheckpointArchive checkpointsOf(RestorePoint restored) {
     return new CheckpointStore(
-            Suppliers.memoize(() ->
-                Archive.at(store(), Release.VERSION)
-                    .cluster(restored.getClusterId(), restored.getIncarnation())))
+            Suppliers.memoize(
+                () -> at().cluster(restored.getClusterId(), restored.getIncarnation())))
         .upTo(restored.getStamp(), _ -> true);
   }
 
@@ -146,31 +179,37 @@ public record ArchiveSettings(
 
   /** Opens an existing archive. */
   public Archive open() {
-    return Archive.open(store(), Release.VERSION);
+    return Archive.open(inheriting(store()), Release.VERSION);
   }
 
   /** The databases in the place; none only if it has answered that it is empty. */
   public List<ClusterArchive> databases() {
-    return Archive.at(store(), Release.VERSION).isEmpty() ? List.of() : open().clusters();
+    return at().isEmpty() ? List.of() : open().clusters();
   }
 
   /** The place as it can be given from any working directory. */
   String name() {
-    return place.startsWith(S3) ? place : store().toString();
+    return BucketLocation.isOne(place) ? place : store().toString();
   }
 
   /** The place as its store names it, without connecting. */
   String storeName() {
-    return place.startsWith(S3) ? S3Location.parse(place).toString() : name();
+    return BucketLocation.isOne(place) ? BucketLocation.parse(place).toString() : name();
   }
 
   EncryptedStore store() {
     return new EncryptedStore(plainStore(), keyFile);
   }
 
+  /** Lets a store of this place find inherited objects in the source. */
+  ObjectStore inheriting(ObjectStore own) {
+    return new InheritingStore(
+        own, source.map(other -> Suppliers.memoize(() -> InheritingStore.of(other.store()))));
+  }
+
   private ObjectStore plainStore() {
-    if (place.startsWith(S3)) {
-      return S3Store.open(S3Location.parse(place), credentials);
+    if (BucketLocation.isOne(place)) {
+      return BucketLocation.parse(place).open(credentials);
     }
     return new DirectoryStore(place.startsWith(FILE) ? Path.of(URI.create(place)) : Path.of(place));
   }

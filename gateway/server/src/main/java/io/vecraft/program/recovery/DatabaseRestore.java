@@ -9,6 +9,7 @@ import io.vecraft.journal.archive.ArchivedErasures;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.JournalTails;
 import io.vecraft.journal.archive.LostEnd;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Catalog;
@@ -38,6 +39,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -85,7 +87,7 @@ public final class DatabaseRestore {
             archive.open().cluster(chosen.getClusterId(), chosen.getIncarnation()));
     return new DatabaseRestore(
         point,
-        ArchivedJournal.at(point, chosen.getStamp())
+        ArchivedJournal.at(point.withBaseOf(chosen), chosen.getStamp())
             .withKeysOf(ArchivedJournal.at(point, chosen.getNewestStamp())),
         List.of());
   }
@@ -97,6 +99,26 @@ public final class DatabaseRestore {
         .setIncarnation(point.archive().incarnation())
         .setStamp(journal.end())
         .setNewestStamp(point.mark().stamp())
+        .setBase(journal.base().orElse(""))
+        .build();
+  }
+
+  /**
+   * The same with the tails that the first journal nodes of a cluster take.
+   *
+   * @param config of one of them
+   * @param prefersWhole whether everything is copied if it fits, because storage nodes may not have
+   *     been given the archive
+   */
+  public RestorePoint chosen(JournalConfig config, boolean prefersWhole) {
+    long limit = JournalRestore.limit(config);
+    JournalTails tails =
+        prefersWhole && JournalTails.fitWhole(journal, limit)
+            ? JournalTails.WHOLE
+            : JournalTails.of(journal, config.dedupWindow(), limit);
+    return chosen().toBuilder()
+        .putAllFirstOffsets(tails.firstOffsets())
+        .setRetriesFrom(tails.retriesFrom())
         .build();
   }
 
@@ -176,11 +198,13 @@ public final class DatabaseRestore {
    * Writes the replicas of one of the journal nodes that the restored cluster is created with; an
    * interrupted restore continues.
    *
+   * @param tails as in {@link #chosen(JournalConfig, boolean)}
    * @param written gets the number of records of each batch that was written
    */
-  public void writeReplicas(JournalConfig config, ReplicaConfig replica, LongConsumer written) {
+  public void writeReplicas(
+      JournalConfig config, ReplicaConfig replica, Map<Integer, Long> tails, LongConsumer written) {
     requireClock();
-    JournalRestore.writeReplicas(config, replica, restorable, written);
+    JournalRestore.writeReplicas(config, replica, restorable, tails, written);
   }
 
   /**

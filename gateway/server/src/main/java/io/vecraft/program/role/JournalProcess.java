@@ -35,7 +35,6 @@ import io.vecraft.program.assembly.ClaimedArchive;
 import io.vecraft.program.assembly.EngineConfigs;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.assembly.ProcessMetrics;
-import io.vecraft.program.recovery.DatabaseRestore;
 import io.vecraft.program.recovery.NewestDescendant;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.proto.journal.ClusterRecord;
@@ -126,6 +125,8 @@ public final class JournalProcess implements AutoCloseable {
       if (raft.isEmpty() && !pool.equals(NodePool.SHARED)) {
         throw new IllegalArgumentException("--raft says where a node of a pool replicates");
       }
+      Optional<ArchiveSettings> source = restore.map(Past::archive);
+      archive = archive.map(own -> own.withSource(source));
     }
 
     JournalConfig journal(Partitions partitions) {
@@ -196,7 +197,7 @@ public final class JournalProcess implements AutoCloseable {
     JournalConfig config =
         FixedDedup.apply(settings.journal(partitions), node.meta(), isNamed(cluster, id));
     if (own.isEmpty() && isFirst(cluster, id)) {
-      RestoredCluster.write(node.settings(), cluster, settings, config, replica);
+      RestoredCluster.write(node, cluster, settings, config, replica);
     }
     JournalServer journal = node.add(JournalServer.openReplica(config, replica, clock));
     var place = new JournalNodeReplacement(id);
@@ -235,7 +236,8 @@ public final class JournalProcess implements AutoCloseable {
     node.add(
         AuditExpiry.start(
             journal, AuditExpiry.keep(settings.limits()), node.time(), settings.archiveCleaning()));
-    journal.describeOrigin(node.add(new OriginWatch(cluster, settings.archive())));
+    OriginWatch origin = node.add(new OriginWatch(cluster, settings.archive()));
+    journal.describeOrigin(origin);
     Optional<ClaimedArchive> claimed = NodeArchive.claim(node, settings, journal);
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
@@ -253,6 +255,7 @@ public final class JournalProcess implements AutoCloseable {
             settings,
             journal,
             claimed,
+            new NodeArchive.Origin(cluster, origin::follow),
             () ->
                 node.add(
                     JournalConnection.open(
@@ -313,10 +316,10 @@ public final class JournalProcess implements AutoCloseable {
     if (own.isEmpty()) {
       LostMetadata.awaitRecord(node, settings.requireMembers());
     }
-    Optional<DatabaseRestore> restore =
+    Optional<RestoredCluster.Chosen> restore =
         own.isPresent() ? Optional.empty() : RestoredCluster.chosen(node, settings);
     ClusterIdentity identity =
-        own.or(() -> restore.map(DatabaseRestore::newIdentity))
+        own.or(() -> restore.map(RestoredCluster.Chosen::identity))
             .orElseGet(() ->
                 new ClusterIdentity(
                     UUID.randomUUID(), 1, new Partitions(settings.dataPartitions())));
@@ -330,7 +333,7 @@ public final class JournalProcess implements AutoCloseable {
             .setRecreated(own.isPresent())
             .setFeatureLevel(own.isPresent() ? 0 : FeatureLevels.SUPPORTED)
             .addAllJournal(settings.requireMembers().record());
-    restore.ifPresent(data -> created.setRestored(data.chosen()));
+    restore.ifPresent(data -> created.setRestored(data.point()));
     ClusterRecord wanted = created.build();
     ClusterRecord stands =
         Attempts.until(

@@ -55,6 +55,7 @@ final class Node implements AutoCloseable {
   private final MachineTime time;
   private final long startedMillis = System.currentTimeMillis();
   private volatile boolean closing;
+  private volatile Optional<Health> health = Optional.empty();
 
   /** A node that uses this store instead of the one in its settings, and closes it. */
   Node(String role, NodeSettings settings, MetaStore meta) {
@@ -123,15 +124,18 @@ final class Node implements AutoCloseable {
             settings.listen(), tls, settings.plaintext(), tracing, InternalCallers::of, services));
   }
 
-  /** Serves health and metrics, where that is wanted. */
+  /** Serves health and metrics, where that is wanted. A further call replaces only the checks. */
   void serveOps(List<Health.Check> readiness, OpsServer.Page... pages) {
+    var all = new ArrayList<>(readiness);
+    all.add(staying());
+    boolean isFirst = health.isEmpty();
+    health = Optional.of(new Health(all));
     settings
         .ops()
+        .filter(_ -> isFirst)
         .ifPresent(listen -> {
-          var all = new ArrayList<>(readiness);
-          all.add(staying());
           OpsServer server =
-              ops.add(OpsServer.start(listen, new Health(all), metrics, List.of(pages)));
+              ops.add(OpsServer.start(listen, () -> health.orElseThrow(), metrics, List.of(pages)));
           LOG.info("health and metrics at {}", listen.withPort(server.port()));
         });
   }

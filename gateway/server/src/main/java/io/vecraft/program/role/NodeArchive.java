@@ -5,7 +5,9 @@ import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
+import io.vecraft.journal.archive.Inheritance;
 import io.vecraft.journal.archive.ShardStates;
+import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.journal.log.server.JournalServer;
@@ -17,9 +19,11 @@ import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.assembly.NoArchive;
 import io.vecraft.program.assembly.PinnedShards;
 import io.vecraft.program.assembly.ServedArchive;
+import io.vecraft.proto.journal.ClusterRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The archiver of a journal node, if an archive is configured. */
@@ -27,6 +31,13 @@ final class NodeArchive {
   private static final Duration RETRY = Duration.ofMillis(500);
 
   private NodeArchive() {}
+
+  /**
+   * Where the cluster comes from.
+   *
+   * @param follower gets the inheritance of a restored cluster
+   */
+  record Origin(ClusterRecord cluster, Consumer<Inheritance> follower) {}
 
   /** Fences the journal, which must not have been served yet, and begins to ask the archive. */
   static Optional<ClaimedArchive> claim(
@@ -59,6 +70,7 @@ final class NodeArchive {
       JournalProcess.Settings settings,
       JournalServer journal,
       Optional<ClaimedArchive> claimed,
+      Origin origin,
       Supplier<JournalConnection> connection) {
     if (claimed.isEmpty()) {
       return new NoArchive(
@@ -69,11 +81,18 @@ final class NodeArchive {
     JournalConnection all = connection.get();
     ClaimedArchive opener = claimed.get();
     opener.register(node.metrics());
+    boolean isShared = settings.pool().equals(NodePool.SHARED);
+    var inheritance =
+        new Inheritance(
+            origin.cluster.getRestored(),
+            all.journal(),
+            opener,
+            Optional.of(archive.withItsSource()).filter(_ -> isShared));
     var archiver =
         new Archiver(
                 new Archiver.Source(
                     journal, journal::leads, all.journal(), all.clock(), all.made()),
-                opener,
+                inheritance::prepared,
                 archive.interval())
             .guardedBy(opener);
     BooleanSupplier cleans = () -> journal.leads(Partitions.SYSTEM) && !archiver.isForked();
@@ -95,6 +114,15 @@ final class NodeArchive {
     journal.archived(status);
     node.add(archiver).start();
     node.add(healer).start();
+    if (isShared && origin.cluster.getAncestorsCount() > 0) {
+      origin.follower.accept(
+          node.add(inheritance)
+              .start(
+                  cleans,
+                  () -> {
+                    var _ = healer.heal();
+                  }));
+    }
     return new ServedArchive(opener, archiver, retention, healer, all.clock());
   }
 

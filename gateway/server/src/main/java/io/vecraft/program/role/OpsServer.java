@@ -37,7 +37,8 @@ final class OpsServer implements AutoCloseable {
   /** Something more that a process tells, as JSON. */
   record Page(String path, Supplier<String> json) {}
 
-  static OpsServer start(HostAndPort listen, Health health, Metrics metrics, List<Page> pages) {
+  static OpsServer start(
+      HostAndPort listen, Supplier<Health> health, Metrics metrics, List<Page> pages) {
     var builder =
         Server.builder()
             .port(listen.toSocketAddress(), SessionProtocol.HTTP)
@@ -48,7 +49,8 @@ final class OpsServer implements AutoCloseable {
             .service(
                 "/readyz",
                 (context, request) ->
-                    HttpResponse.of(() -> ready(health.failures()), context.blockingTaskExecutor()))
+                    HttpResponse.of(
+                        () -> ready(health.get().failures()), context.blockingTaskExecutor()))
             .service(
                 "/metrics",
                 (context, request) -> {

@@ -5,6 +5,7 @@ import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.Descent;
+import io.vecraft.journal.archive.Inheritance;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.proto.journal.ClusterRecord;
@@ -26,6 +27,7 @@ final class OriginWatch implements Supplier<DatabaseOrigin>, AutoCloseable {
 
   private final BackgroundLoop loop;
   private volatile DatabaseOrigin origin;
+  private volatile Optional<Inheritance> inheritance = Optional.empty();
 
   OriginWatch(ClusterRecord cluster, Optional<ArchiveSettings> archive) {
     origin =
@@ -33,6 +35,7 @@ final class OriginWatch implements Supplier<DatabaseOrigin>, AutoCloseable {
             .setRestoredFrom(
                 cluster.getAncestorsCount() == 0 ? "" : cluster.getAncestorsList().getLast())
             .setRestoredStamp(cluster.getRestored().getStamp())
+            .setRetriesFromStamp(cluster.getRestored().getRetriesFrom())
             .setUnchecked(archive.isPresent())
             .build();
     Supplier<ClusterArchive> own = Suppliers.memoize(() -> archive.orElseThrow().of(cluster));
@@ -64,9 +67,20 @@ final class OriginWatch implements Supplier<DatabaseOrigin>, AutoCloseable {
     }
   }
 
+  /** Adds the state of the objects that the archive copies from its source. */
+  void follow(Inheritance value) {
+    inheritance = Optional.of(value);
+  }
+
   @Override
   public DatabaseOrigin get() {
-    return origin;
+    return inheritance
+        .map(copy ->
+            origin.toBuilder()
+                .setNeedsSource(copy.needsSource())
+                .setSourceProblem(copy.problem().orElse(""))
+                .build())
+        .orElse(origin);
   }
 
   @Override

@@ -81,7 +81,14 @@ final class PoolJournal {
             .setRaftAddress(raft.toString())
             .setPool(NodePool.stored(settings.pool())));
     // It never leads SYSTEM, and so is not asked for the archive.
-    ArchiveApi unused = NodeArchive.start(node, settings, journal, claimed, () -> shared);
+    ArchiveApi unused =
+        NodeArchive.start(
+            node,
+            settings,
+            journal,
+            claimed,
+            new NodeArchive.Origin(cluster, _ -> {}),
+            () -> shared);
     server.add(new GrpcJournalCleaning(node.add(journal.cleaner())));
     return address;
   }

@@ -2,9 +2,13 @@ package io.vecraft.program.role;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.format.Claim.Writer;
+import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.client.Attempts;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.program.assembly.ArchiveSettings;
@@ -14,7 +18,10 @@ import io.vecraft.program.recovery.Past;
 import io.vecraft.program.recovery.Takeover;
 import io.vecraft.program.recovery.UnfinishedRestore;
 import io.vecraft.proto.journal.ClusterRecord;
+import io.vecraft.proto.journal.RestorePoint;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -31,13 +38,16 @@ final class RestoredCluster {
 
   private RestoredCluster() {}
 
+  /** The identity of the new cluster, and what its journal begins with. */
+  record Chosen(ClusterIdentity identity, RestorePoint point) {}
+
   /**
    * The data of a cluster that does not exist yet; empty if it begins without any.
    *
    * @throws VecraftException {@code conflict} if the node was interrupted in a restore, and would
    *     now be part of an empty cluster
    */
-  static Optional<DatabaseRestore> chosen(Node node, JournalProcess.Settings settings) {
+  static Optional<Chosen> chosen(Node node, JournalProcess.Settings settings) {
     boolean interrupted = UnfinishedRestore.exists(settings.directory());
     if (settings.restore().isEmpty() && !interrupted) {
       return Optional.empty();
@@ -45,14 +55,17 @@ final class RestoredCluster {
     Optional<ClusterRecord> cluster =
         Attempts.until(ReplicaSetup.METADATA, () -> Attempts.once(() -> node.registry().cluster()));
     Optional<Past> past = settings.restore().filter(_ -> cluster.isEmpty());
+    past.ifPresent(_ -> report(node, "the archive is searched for the data to restore"));
     if (settings.ifArchived()) {
       past = past.flatMap(wanted -> NewestDescendant.find(wanted, settings.archive()));
     }
     if (past.isPresent()) {
       try (UnfinishedRestore mark = UnfinishedRestore.begin(settings.directory())) {
         DatabaseRestore restore = DatabaseRestore.of(past.get());
+        RestorePoint point =
+            restore.chosen(settings.journal(restore.made()), !isInOwnArchive(restore, settings));
         mark.keep();
-        return Optional.of(restore);
+        return Optional.of(new Chosen(restore.newIdentity(), point));
       }
     }
     if (interrupted && cluster.filter(ClusterRecord::hasRestored).isEmpty()) {
@@ -65,6 +78,24 @@ final class RestoredCluster {
     return Optional.empty();
   }
 
+  private static boolean isInOwnArchive(DatabaseRestore restore, JournalProcess.Settings settings) {
+    try {
+      return settings
+          .archive()
+          .filter(own -> own.at().has(restore.chosen().getClusterId()))
+          .isPresent();
+    } catch (StoreException e) {
+      // The archiver reports a store that fails.
+      LOG.debug("the cluster's archive cannot be searched", e);
+      return false;
+    }
+  }
+
+  /** A probe would otherwise end a restore that takes long. */
+  private static void report(Node node, String progress) {
+    node.serveOps(List.of(new Health.Check("restore", () -> Optional.of(progress))));
+  }
+
   /** The cluster's clock begins above this. */
   static long floor(ClusterRecord cluster) {
     return cluster.hasRestored() ? DatabaseRestore.floor(cluster.getRestored()) : 0;
@@ -72,7 +103,7 @@ final class RestoredCluster {
 
   /** Writes the replicas of a first journal node, if the cluster begins with data. */
   static void write(
-      NodeSettings node,
+      Node node,
       ClusterRecord cluster,
       JournalProcess.Settings settings,
       JournalConfig config,
@@ -98,18 +129,33 @@ final class RestoredCluster {
                         + " missing",
                     "restore-from"));
     if (continued.isPresent()) {
+      report(node, "the restored database is given time to object to its successor");
       Archive place = archive.open();
       var writer =
           new Writer(
-              node.advertise(1).host(), settings.directory().toString(), "", place.toString());
+              node.settings().advertise(1).host(),
+              settings.directory().toString(),
+              "",
+              place.toString());
       new Takeover(place, cluster.getClusterId(), cluster.getRestored(), writer)
           .run(archive.interval());
     }
     DatabaseRestore restore = DatabaseRestore.of(archive, cluster.getRestored());
     LOG.info("restoring the journal of {} from {}", restore.moment(), archive.place());
-    restore.writeReplicas(config, replica, new Progress(restore.records()));
+    Map<Integer, Long> tails = cluster.getRestored().getFirstOffsetsMap();
+    long left = tails.values().stream().mapToLong(first -> first - 1).sum();
+    if (left > 0) {
+      LOG.info(
+          "{} earlier records stay in the archive, from where the storage nodes read them", left);
+    }
+    restore.writeReplicas(config, replica, tails, new Progress(node, restore.records() - left));
     UnfinishedRestore.remove(settings.directory());
     LOG.info("the journal is restored");
+    if (cluster.getRestored().getRetriesFrom() != 0) {
+      LOG.warn(
+          "the journal has no room for the whole deduplication window: retries of requests from before {} are applied again",
+          Stamp.instant(cluster.getRestored().getRetriesFrom()));
+    }
     restore.pausedExpiry().ifPresent(LOG::warn);
     restore.lostAudit().ifPresent(LOG::warn);
     restore.lostErasures().ifPresent(LOG::warn);
@@ -117,17 +163,23 @@ final class RestoredCluster {
 
   /** Reports how far it is, now and then. */
   private static final class Progress implements LongConsumer {
+    private final Node node;
     private final long all;
     private long written;
     private long reported = System.nanoTime();
 
-    Progress(long all) {
+    Progress(Node node, long all) {
+      this.node = node;
       this.all = all;
+      accept(0);
     }
 
     @Override
     public void accept(long count) {
       written += count;
+      report(
+          node,
+          "%d%% of the journal are copied".formatted(100 * written / Math.max(1, all) / 10 * 10));
       if (System.nanoTime() - reported >= PROGRESS_INTERVAL.toNanos()) {
         LOG.info("restored {} of {} journal records", written, all);
         reported = System.nanoTime();

@@ -2,11 +2,15 @@ package io.vecraft.program.role;
 
 import com.google.common.base.Suppliers;
 import io.vecraft.common.Threads;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.metrics.LoadMetrics;
+import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.api.WholeJournal;
+import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.NodePool;
@@ -56,7 +60,7 @@ public final class StorageProcess implements AutoCloseable {
    * @param checkpointInterval how often what has changed is written
    * @param compaction when old versions are removed
    * @param archive of the cluster's journal
-   * @param restored the archive with the checkpoints of the cluster that this one was restored from
+   * @param restored the archive of the cluster that this one was restored from
    * @param warmUp how long it may search its own data before it is ready
    * @param limits those that are not at their defaults
    */
@@ -76,6 +80,8 @@ public final class StorageProcess implements AutoCloseable {
       if (!NodePool.isName(pool)) {
         throw new IllegalArgumentException("--pool " + NodePool.mustBeName(pool));
       }
+      Optional<ArchiveSettings> source = restored;
+      archive = archive.map(own -> own.withSource(source));
     }
 
     long limit(EngineLimit limit) {
@@ -106,15 +112,17 @@ public final class StorageProcess implements AutoCloseable {
         settings.archive().map(a -> Suppliers.memoize(() -> a.of(cluster)));
     CheckpointArchiving archiving =
         CheckpointArchiving.of(
-            settings
-                .archive()
-                .flatMap(a ->
-                    a.checkpoints().uploads(archive.orElseThrow(), others::now, node.metrics())),
-            settings
-                .restored()
-                .filter(_ -> cluster.hasRestored())
-                .map(a -> a.checkpointsOf(cluster.getRestored())),
-            /* inBackground= */ true);
+                settings
+                    .archive()
+                    .flatMap(a ->
+                        a.checkpoints()
+                            .uploads(archive.orElseThrow(), others::now, node.metrics())),
+                settings
+                    .restored()
+                    .filter(source -> cluster.hasRestored() && source.checkpoints().areUsed())
+                    .map(a -> a.checkpointsOf(cluster.getRestored())),
+                /* inBackground= */ true)
+            .restoredAt(cluster.getRestored().getStamp());
     StorageConfig config =
         StorageConfig.of(
                 node.settings().name(),
@@ -127,8 +135,7 @@ public final class StorageProcess implements AutoCloseable {
             .withOthers(others::now)
             .withPeers(others::checkpoints)
             .withArchiving(archiving)
-            .withArchived(
-                () -> archive.flatMap(opener -> ExtendedJournal.of(journal.journal(), opener)))
+            .withArchived(archived(settings, cluster, journal.journal(), archive))
             .withResources(
                 new ProcessResources(
                     (int) settings.limit(EngineLimit.MEMORY_PERCENT),
@@ -155,6 +162,8 @@ public final class StorageProcess implements AutoCloseable {
     LoadMetrics.register(node.metrics(), service.admission());
     node.serveOps(
         List.of(
+            new Health.Check("restore", storage.restored()::progress),
+            new Health.Check("restore_failure", storage.restored()::failure),
             replay.check(),
             new Health.Check(
                 "replicas",
@@ -165,6 +174,32 @@ public final class StorageProcess implements AutoCloseable {
     HostAndPort address = node.settings().advertise(server.port());
     node.register(address, NodeRegistration.newBuilder().setPool(NodePool.stored(settings.pool())));
     return new StorageProcess(node, address);
+  }
+
+  /** The source of a restore comes first, because the cluster's own archive begins only later. */
+  private static Supplier<Optional<WholeJournal>> archived(
+      Settings settings,
+      ClusterRecord cluster,
+      JournalApi journal,
+      Optional<Supplier<ClusterArchive>> own) {
+    List<Supplier<Archive>> places =
+        settings
+            .archive()
+            .or(settings::restored)
+            .map(ArchiveSettings::withItsSource)
+            .orElse(List.of());
+    return () -> {
+      Supplier<Optional<WholeJournal>> ofOwn =
+          () -> own.flatMap(opener -> ExtendedJournal.of(journal, opener));
+      try {
+        return ExtendedJournal.ofRestored(journal, places, cluster.getRestored())
+            .map(WholeJournal.class::cast)
+            .or(ofOwn);
+      } catch (VecraftException e) {
+        // The credentials of the source may be gone, because the archive has copied everything.
+        return Optional.of(ofOwn.get().orElseThrow(() -> e));
+      }
+    };
   }
 
   private static Path directory(Path path) {

@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.RepositoryId;
+import io.vecraft.journal.archive.store.InheritingStore;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
@@ -20,11 +21,11 @@ import java.util.UUID;
 public final class Archive {
   private static final String CLUSTERS = "c";
 
-  private final ObjectStore store;
+  private final InheritingStore store;
   private final String program;
 
   private Archive(ObjectStore store, String program) {
-    this.store = store;
+    this.store = InheritingStore.of(store);
     this.program = program;
   }
 

@@ -225,6 +225,10 @@ public final class ArchiveRetention implements AutoCloseable {
     if (archive.newestMark().isEmpty()) {
       return;
     }
+    if (archive.isInheriting()) {
+      deleteExpired(archive);
+      return;
+    }
     Optional<RecoverablePoint> found = RecoverablePoint.findIfAny(archive);
 
     if (rules.window().isZero()) {

@@ -91,6 +91,9 @@ public final class ArchiveRewrites {
     if (archive.marks("", 1).isEmpty()) {
       return findings.waiting("the journal is not archived in " + archive).list();
     }
+    if (archive.isInheriting()) {
+      return findings.waiting(Inheritance.COPYING).list();
+    }
     if (cleaning.getMode() == Cleaning.Mode.VERIFY) {
       return new ErasurePass(archive, erasures, new HashSet<>(), retention::requireResponsible)
           .inspect(false);
@@ -174,6 +177,9 @@ public final class ArchiveRewrites {
 
   /** As {@link io.vecraft.journal.api.ArchiveApi#rekey}. */
   public RekeyResponse rekey(ClusterArchive archive, Deadline deadline) {
+    if (archive.isInheriting()) {
+      throw new VecraftException(ErrorCode.CONFLICT, Inheritance.COPYING + "; try again later");
+    }
     archiver.adoptKey();
     String key =
         archive

@@ -224,6 +224,18 @@ public final class ArchivedJournal implements JournalApi {
     return new CheckpointStore(point::archive).upTo(end, written.collections());
   }
 
+  Map<Integer, ArchivedPartition> partitions() {
+    return partitions;
+  }
+
+  /** The id of the base that it is read with; empty if there is none. */
+  public Optional<String> base() {
+    return partitions.values().stream()
+        .flatMap(partition -> partition.coverage().base().stream())
+        .map(Coverage.OfBase::id)
+        .findFirst();
+  }
+
   /** The stamp at which it ends. */
   public long end() {
     return end;

@@ -86,6 +86,15 @@ final class ArchivedPartition {
     return coverage.last();
   }
 
+  Coverage coverage() {
+    return coverage;
+  }
+
+  /** Reads one of the objects without keeping it in memory. */
+  LogObject readOnce(LogName name) {
+    return sequential(partition, archive, coverage, end).object(name);
+  }
+
   /** The first offset that the archive has. */
   long firstOffset() {
     return coverage.first();

@@ -10,7 +10,7 @@ import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.format.Trash;
-import io.vecraft.journal.archive.store.ObjectStore;
+import io.vecraft.journal.archive.store.InheritingStore;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.proto.archive.LogHeader;
 import java.util.ArrayList;
@@ -39,14 +39,14 @@ public final class ClusterArchive {
 
   private static final String INCARNATION = "%010d";
 
-  private final ObjectStore store;
+  private final InheritingStore store;
   private final String folder;
   private final String clusterId;
   private final long incarnation;
   private final String program;
 
   ClusterArchive(
-      ObjectStore store, String folder, String clusterId, long incarnation, String program) {
+      InheritingStore store, String folder, String clusterId, long incarnation, String program) {
     this.store = store;
     this.folder = folder;
     this.clusterId = clusterId;
@@ -74,8 +74,17 @@ public final class ClusterArchive {
     return incarnation;
   }
 
-  ObjectStore store() {
+  InheritingStore store() {
     return store;
+  }
+
+  String folder() {
+    return folder;
+  }
+
+  /** Whether objects of the database that it was restored from are still to be copied. */
+  boolean isInheriting() {
+    return store.listed(folder).isPresent();
   }
 
   /** All incarnations of its cluster, the oldest first. */

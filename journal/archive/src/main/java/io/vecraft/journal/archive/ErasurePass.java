@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.LogWriter;
+import io.vecraft.journal.archive.store.ObjectStore.EarlierVersion;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.catalog.Blanks;
 import io.vecraft.journal.catalog.ErasurePlace;
@@ -14,13 +15,17 @@ import io.vecraft.proto.journal.ArchivedCheckpoint;
 import io.vecraft.proto.journal.ErasureFinding;
 import io.vecraft.proto.journal.Record;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * One pass of some erasures over the archive of a database. Objects with records are blanked under
@@ -80,8 +85,9 @@ public final class ErasurePass {
         arePending,
         (name, ids) ->
             findings.waiting(ids, "the checkpoint %s may have erased contents".formatted(name), 0));
+    var softDeleted = new LinkedHashMap<EarlierVersion, Collection<String>>();
     if (!findings.concernAll()) {
-      inspectVersions(arePending);
+      inspectVersions(arePending, softDeleted::put);
     }
     if (arePending && !findings.concernAll()) {
       objects
@@ -89,6 +95,7 @@ public final class ErasurePass {
           .forEach(name ->
               findings.waiting("the unfinished file %s may have erased contents".formatted(name)));
     }
+    awaitExpiry(softDeleted, arePending);
     return findings.list();
   }
 
@@ -142,16 +149,40 @@ public final class ErasurePass {
     return findings.list();
   }
 
-  private void inspectVersions(boolean arePending) {
+  /** Blocks the erasures that have found nothing but soft-deleted objects. */
+  private void awaitExpiry(
+      Map<EarlierVersion, Collection<String>> softDeleted, boolean arePending) {
+    var deletes = new SoftDeletes(archive);
+    Set<String> found =
+        findings.list().stream().map(ErasureFinding::getErasure).collect(Collectors.toSet());
+    if (arePending) {
+      deletes.reopen(found);
+    }
+    softDeleted.forEach((version, ids) ->
+        findings.blocked(
+            ids.stream()
+                .filter(id -> !found.contains(id) && deletes.concerns(version, id, arePending))
+                .toList(),
+            "the bucket keeps the deleted object %s, which may have erased contents: wait until its soft delete expires"
+                .formatted(version.name())));
+  }
+
+  private void inspectVersions(
+      boolean arePending, BiConsumer<EarlierVersion, Collection<String>> softDeleted) {
     try {
       versions.forEach(
           arePending,
-          (version, ids) ->
+          (version, ids) -> {
+            if (version.softDeleted().isPresent()) {
+              softDeleted.accept(version, ids);
+            } else {
               findings.waiting(
                   ids,
                   "an earlier version of the object %s may have erased contents"
                       .formatted(version.name()),
-                  0));
+                  0);
+            }
+          });
     } catch (StoreException e) {
       if (e.kind() != StoreException.Kind.REFUSED) {
         throw e;

@@ -8,10 +8,12 @@ import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.RestorePoint;
 import io.vecraft.proto.journal.StatusResponse;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +63,41 @@ public final class ExtendedJournal extends ForwardingJournal implements WholeJou
     } catch (StoreException e) {
       throw unavailable(e);
     }
+  }
+
+  /**
+   * Extends the journal of a restored cluster by the archive of its source, as long as it begins
+   * with its {@link JournalTails}.
+   *
+   * @param places that may have the source
+   * @throws VecraftException {@code unavailable} when one of them does not respond
+   */
+  public static Optional<ExtendedJournal> ofRestored(
+      JournalApi journal, List<Supplier<Archive>> places, RestorePoint restored) {
+    try {
+      return BeforeTails.find(places, restored, journal).map(found -> of(journal, found));
+    } catch (StoreException e) {
+      throw unavailable(e);
+    }
+  }
+
+  private static ExtendedJournal of(JournalApi journal, BeforeTails before) {
+    var lastOffsets = new HashMap<Integer, Long>();
+    journal
+        .status()
+        .getPartitionsList()
+        .forEach(one -> lastOffsets.put(one.getPartition(), one.getLastOffset()));
+    var removed = new HashMap<Integer, Removed>();
+    before
+        .ranges()
+        .forEach((partition, range) ->
+            removed.put(
+                partition,
+                new Removed(
+                    new ArchivedPartition(partition, before.source(), range, Stamp.INFINITY),
+                    range.last(),
+                    lastOffsets.getOrDefault(partition, range.last() + 1))));
+    return new ExtendedJournal(journal, removed, before.base());
   }
 
   private static Optional<ExtendedJournal> of(JournalApi journal, RecoverablePoint point) {

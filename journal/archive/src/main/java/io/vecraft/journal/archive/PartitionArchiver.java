@@ -150,12 +150,15 @@ final class PartitionArchiver {
       next = 1;
     }
     if (first > next) {
-      LOG.warn(
-          "the archive has a gap: records {} to {} of partition {} were removed from the journal"
-              + " before they were archived",
-          next,
-          first - 1,
-          partition);
+      // The tail of a restored journal may directly follow a base.
+      if (CheckpointStore.condensed(archive.bases()).getOrDefault(partition, 0L) != first - 1) {
+        LOG.warn(
+            "the archive has a gap: records {} to {} of partition {} were removed from the journal"
+                + " before they were archived",
+            next,
+            first - 1,
+            partition);
+      }
       onGap.run();
       next = first;
       total = RecordSum.ZERO;

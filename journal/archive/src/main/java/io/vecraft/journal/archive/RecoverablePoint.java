@@ -6,6 +6,7 @@ import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.RestorePoint;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -155,6 +156,31 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
   /** Whether a gap was healed by a full backup, so that moments before that may be missing. */
   public boolean hasFullBackup() {
     return log.era(Stamp.INFINITY) > 0;
+  }
+
+  /**
+   * The same for a restore that has begun. A base that was written since would give its nodes
+   * different records.
+   *
+   * @throws VecraftException {@code snapshot_expired} if its base has been deleted
+   */
+  public RecoverablePoint withBaseOf(RestorePoint restored) {
+    if (!restored.hasBase()) {
+      return this;
+    }
+    List<Base> bases =
+        log.bases().stream()
+            .filter(
+                base -> base.id().equals(restored.getBase()) || base.era() > restored.getStamp())
+            .toList();
+    if (!restored.getBase().isEmpty()
+        && bases.stream().noneMatch(base -> base.id().equals(restored.getBase()))) {
+      throw new VecraftException(
+          ErrorCode.SNAPSHOT_EXPIRED,
+          "the archive %s has been cleaned since the restore began: create the cluster again"
+              .formatted(archive));
+    }
+    return new RecoverablePoint(archive, mark, new ArchivedLog(bases, log.objects()));
   }
 
   /** Its time. */

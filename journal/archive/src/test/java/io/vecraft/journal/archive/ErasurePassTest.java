@@ -8,6 +8,7 @@ import com.google.protobuf.TextFormat;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.archive.format.LogObject;
+import io.vecraft.journal.archive.store.ObjectStore.EarlierVersion;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Erasures;
@@ -279,6 +280,35 @@ final class ErasurePassTest {
       assertThat(pass().remove()).isEmpty();
 
       assertThat(contents()).isEmpty();
+    }
+  }
+
+  @Test
+  void softDeletedObjectsBlockUntilTheyExpireAndLaterOnesDoNot() throws IOException {
+    try (var journal = new RandomJournal(new Random(1))) {
+      refusedPatch(journal);
+      erase(journal, Erase.newBuilder().setCollectionId(3).addIds("t/a"));
+      archive(journal);
+      String name = "c/c/0000000001/log/003/any";
+      store.versions.add(EarlierVersion.softDeleted(name, "replaced", Instant.now()));
+      store.versions.add(
+          EarlierVersion.softDeleted(name, "clean", Instant.now().plus(Duration.ofDays(1))));
+      assertThat(pass().inspect(true)).isNotEmpty().noneMatch(ErasureFinding::getBlocked);
+      assertThat(pass().remove()).as("no full backup helps").isEmpty();
+      for (boolean isPending : List.of(true, true, false)) {
+        assertThat(pass().inspect(isPending))
+            .singleElement()
+            .matches(ErasureFinding::getBlocked)
+            .asString()
+            .contains("soft delete");
+      }
+      store.versions.removeFirst();
+      assertThat(pass().inspect(true)).isEmpty();
+      assertThat(pass().inspect(false)).isEmpty();
+
+      store.put("c/c/0000000001/checkpoints/3/0/parts/late", new byte[1]);
+      assertThat(pass().inspect(true)).isNotEmpty();
+      assertThat(cluster(store).all("erased")).as("the wait begins again").isEmpty();
     }
   }
 

@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,6 +17,8 @@ final class MemoryStore implements ObjectStore {
 
   /** Whether an object may get another content, as in an erasure. */
   boolean replaces;
+
+  final List<EarlierVersion> versions = new ArrayList<>();
 
   private int calls;
   private int failing;
@@ -93,6 +96,11 @@ final class MemoryStore implements ObjectStore {
             .map(n -> n.substring(0, n.indexOf('/')))
             .distinct()
             .toList());
+  }
+
+  @Override
+  public List<EarlierVersion> earlierVersions(String folder) {
+    return List.copyOf(versions);
   }
 
   private Stream<String> below(String folder) {

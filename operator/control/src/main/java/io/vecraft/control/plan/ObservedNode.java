@@ -47,6 +47,8 @@ public record ObservedNode(
    * @param building whether it is whole, but far behind the present or with its graph
    * @param overloaded whether its graph is far behind, although its replay is not
    * @param size in its smallest layout
+   * @param unopened whether it is restored and has yet to be fetched. Its size is then that of its
+   *     checkpoint, and 0 without one
    */
   public record ObservedReplica(
       boolean serves,
@@ -54,7 +56,19 @@ public record ObservedNode(
       boolean building,
       boolean overloaded,
       Bytes size,
-      Contents contents) {
+      Contents contents,
+      boolean unopened) {
+    /** One that is open. */
+    public ObservedReplica(
+        boolean serves,
+        boolean caughtUp,
+        boolean building,
+        boolean overloaded,
+        Bytes size,
+        Contents contents) {
+      this(serves, caughtUp, building, overloaded, size, contents, false);
+    }
+
     /** One whose records do not matter. */
     public ObservedReplica(boolean serves, boolean caughtUp, Bytes size) {
       this(serves, caughtUp, false, false, size, new Contents(0, false, 0));
@@ -84,6 +98,10 @@ public record ObservedNode(
 
   boolean isBuilding(PlacedShard shard) {
     return isHere() && replica(shard).map(ObservedReplica::building).orElse(false);
+  }
+
+  boolean isUnopened(PlacedShard shard) {
+    return isHere() && replica(shard).map(ObservedReplica::unopened).orElse(false);
   }
 
   boolean isCaughtUp(PlacedShard shard) {

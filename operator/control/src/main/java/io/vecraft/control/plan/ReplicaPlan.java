@@ -49,7 +49,7 @@ import java.util.TreeSet;
  *       that stay. Of more proven replicas than are wanted one leaves.
  *   <li>A shard without a map gets one, from the replicas that are everywhere. While all of them
  *       are still building it, as after a restore, the map names one: the others join when it has
- *       finished, and copy its graph.
+ *       finished, and copy its graph. A restored shard is placed before any node fetches it.
  *   <li>A shard with too few replicas gets one that joins, at most so many shards at a time.
  *   <li>When nothing is to be repaired and nobody is away, replicas are added where {@link
  *       Placement} wants them, among the nodes that have no part in a change; the third rule then
@@ -359,14 +359,13 @@ public final class ReplicaPlan {
               .findFirst();
     }
     if (served.isEmpty()) {
+      placeUnopened(shard, target);
       return;
     }
     List<String> builders =
         target.stream().filter(name -> node(name).isBuilding(shard.id)).sorted().toList();
     if (!builders.isEmpty() && node(served.get()).isBuilding(shard.id)) {
-      int turn = Math.floorMod(shard.id.collectionId() + shard.id.shard(), builders.size());
-      shard.set(
-          builders.get(turn), ReplicaStage.SERVING, "is placed, and builds it for the others");
+      placeBuilder(shard, builders);
       return;
     }
     shard.set(served.get(), ReplicaStage.SERVING, "is placed");
@@ -378,6 +377,24 @@ public final class ReplicaPlan {
             "is placed");
       }
     }
+  }
+
+  private void placeUnopened(Shard shard, Set<String> target) {
+    if (target.stream().noneMatch(name -> node(name).isUnopened(shard.id))) {
+      return;
+    }
+    if (sizes.getOrDefault(shard.id, Bytes.UNKNOWN).equals(Bytes.UNKNOWN)) {
+      placeBuilder(shard, target.stream().sorted().toList());
+    } else {
+      new TreeSet<>(target)
+          .forEach(name -> shard.set(name, ReplicaStage.SERVING, "is placed, and downloads it"));
+    }
+  }
+
+  private static void placeBuilder(Shard shard, List<String> candidates) {
+    int turn = Math.floorMod(shard.id.collectionId() + shard.id.shard(), candidates.size());
+    shard.set(
+        candidates.get(turn), ReplicaStage.SERVING, "is placed, and builds it for the others");
   }
 
   /** Adds replicas where there are too few; whether there is anything to repair. */

@@ -32,8 +32,9 @@ class ReplicaPlanTest {
    * has caught up with and serves ({@code 0+}), has caught up with ({@code 0=}) or has ({@code
    * 0-}); {@code shard N: NODE=STAGE ...} of a collection of two replicas each; and {@code leaves
    * NAME [forced]}; {@code in POOL NAME ...}, before the nodes that it tells of; and {@code wants
-   * POOL} of the collection. {@code 0~} is a replica that is still building, and {@code first} in
-   * place of {@code shard} says that the map is its first.
+   * POOL} of the collection. {@code 0~} is a replica that is still building, {@code 0*} a restored
+   * one that is unopened, {@code 0?} the same without a checkpoint, and {@code first} in place of
+   * {@code shard} says that the map is its first.
    */
   private static String plan(String state) {
     return plan(state, SETTINGS);
@@ -72,11 +73,12 @@ class ReplicaPlanTest {
               new PlacedShard(1, Integer.parseInt(has.substring(0, has.length() - 1))),
               new ObservedReplica(
                   how == '+' || how == '~',
-                  how != '-',
-                  how == '~',
+                  "-*?".indexOf(how) < 0,
+                  "~*?".indexOf(how) >= 0,
                   false,
-                  Bytes.UNKNOWN,
-                  new ObservedNode.Contents(0, false, 0)));
+                  how == '*' ? new Bytes(0, 1_000) : Bytes.UNKNOWN,
+                  new ObservedNode.Contents(0, false, 0),
+                  how == '*' || how == '?'));
         }
         nodes.add(
             new ObservedNode(
@@ -108,6 +110,16 @@ class ReplicaPlanTest {
                     .map(e -> e.getKey() + "=" + e.getValue().name().toLowerCase(Locale.ROOT))
                     .collect(Collectors.joining(" ")))
         .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void aRestoredShardIsPlacedBeforeAnyNodeFetchesIt() {
+    String nodes = "a z here 0* 1?\nb z here 0* 1?\nc z here 0* 1?\n";
+    assertThat(plan(nodes + "shard 0:\nshard 1:"))
+        .matches("0: \\w=serving \\w=serving\n1: \\w=serving");
+    assertThat(plan("a z here 0?\nb z here\nfirst 0: a=serving"))
+        .as("the others wait for its graph")
+        .isEmpty();
   }
 
   @Test

@@ -270,7 +270,7 @@ final class ClusterObjects {
     StorageSpec wanted = planned.set().spec();
     StoragePlan plan = planned.plan();
     String self = "$(POD_NAME)." + names.dns(names.of(part));
-    JournalArchive archive = JournalArchive.of(spec).ofStorage();
+    JournalArchive archive = JournalArchive.of(spec).ofStorage(planned.present());
     List<String> pooled = part instanceof Pool pool ? List.of("--pool=" + pool.name()) : List.of();
     var process =
         new PodProcess(

@@ -78,7 +78,8 @@ import org.slf4j.LoggerFactory;
  *       TrustStep}). Pods require roles in certificates once all have one ({@code
  *       RoleRequirement}).
  *   <li>A stop, or the start after it, takes the place of all further steps ({@link StopStep}).
- *   <li>What will stop the cluster sooner or later is found ({@link Checks}).
+ *   <li>What will stop the cluster sooner or later is found ({@link Checks}), and how far a restore
+ *       is ({@link RestoreStep}).
  *   <li>Volumes, etcd, storage nodes, objects and partitions ({@link WorkloadSteps}).
  *   <li>Control: the operator hosts the controller where configured, also of a paused cluster
  *       ({@link ControlStep}).
@@ -193,6 +194,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       return report(resource, stop.get(), false);
     }
     Checks.run(pass, zones);
+    pass.run(Step.RESTORE, () -> RestoreStep.run(pass));
     pass.run(Step.ZONES, () -> zones.annotate(pass.sets, pass::allPods, pass.client));
     boolean paused = resource.getSpec().paused();
     var objects = new ObjectsStep(pass);

@@ -19,6 +19,7 @@ import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.report.ClusterReport;
 import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.engine.JournalMoments;
+import io.vecraft.operator.engine.OpsPorts;
 import java.net.HttpURLConnection;
 import java.time.Clock;
 import java.time.Duration;
@@ -153,15 +154,8 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
 
   private static List<HostAndPort> journalNodes(List<Pod> alive) {
     return alive.stream()
-        .filter(pod ->
-            turn(pod) == LAST.indexOf(Component.JOURNAL.text())
-                && pod.getStatus().getPodIP() != null)
-        .flatMap(pod ->
-            pod.getSpec().getContainers().stream()
-                .flatMap(container -> container.getPorts().stream())
-                .filter(port -> "ops".equals(port.getName()))
-                .map(port ->
-                    HostAndPort.fromParts(pod.getStatus().getPodIP(), port.getContainerPort())))
+        .filter(pod -> turn(pod) == LAST.indexOf(Component.JOURNAL.text()))
+        .flatMap(pod -> OpsPorts.of(pod).stream())
         .toList();
   }
 

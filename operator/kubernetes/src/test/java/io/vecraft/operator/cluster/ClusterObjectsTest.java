@@ -95,7 +95,8 @@ class ClusterObjectsTest {
       VecraftCluster cluster, Stream<Collection> collections) {
     return StorageSet.of(cluster, collections).stream()
         .map(set ->
-            new StorageSet.Planned(set, StoragePlan.settled(set.spec().replicas(), Set.of())))
+            new StorageSet.Planned(
+                set, StoragePlan.settled(set.spec().replicas(), Set.of()), Optional.empty()))
         .toList();
   }
 

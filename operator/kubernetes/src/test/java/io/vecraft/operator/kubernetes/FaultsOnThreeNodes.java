@@ -107,7 +107,8 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
     // The disk is in memory: on the node that is never killed.
     String pod = journalOn("n1");
     LimitedVolume disk =
-        LimitedVolume.make(command -> nodes.exec("n1", command), client, NAMESPACE, "n1", pod);
+        LimitedVolume.make(
+            command -> nodes.exec("n1", command), client, NAMESPACE, "n1", pod, 1_024);
     load.during("a journal node gets a small disk", () -> loseVolume(pod));
     try (Rest rest = load.rest()) {
       disk.fill(rest.get("/v1/cluster").ok(), 75);

@@ -6,9 +6,10 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A disk of 1 GiB for one journal node, which other files fill and which can grow. Volumes of the
+ * A small disk for one journal node, which other files fill and which can grow. Volumes of the
  * test's Kubernetes are folders of a disk that is too large to fill.
  */
 final class LimitedVolume {
@@ -33,11 +34,11 @@ final class LimitedVolume {
 
   /** Makes the disk; the next claim of the Pod gets it, if that is for 2 GiB or less. */
   static LimitedVolume make(
-      Shell shell, KubernetesClient client, String namespace, String node, String pod)
+      Shell shell, KubernetesClient client, String namespace, String node, String pod, int mib)
       throws IOException, InterruptedException {
     String data = MOUNT + "/data";
     shell.exec("mkdir", "-p", MOUNT);
-    shell.exec("mount", "-t", "tmpfs", "-o", "size=1024m", "small", MOUNT);
+    shell.exec("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "small", MOUNT);
     shell.exec("mkdir", data);
     shell.exec("chmod", "777", data);
     client
@@ -96,6 +97,12 @@ final class LimitedVolume {
       }
     }
     throw new AssertionError(pod + " does not report its disk");
+  }
+
+  /** Destroys a disk whose claim is gone. */
+  void remove(KubernetesClient client) throws IOException, InterruptedException {
+    client.persistentVolumes().withName("small-disk").withTimeout(2, TimeUnit.MINUTES).delete();
+    shell.exec("umount", MOUNT);
   }
 
   /** As a driver enlarges a volume. */

@@ -32,7 +32,7 @@ final class SmallClusterFaults {
             .getMetadata()
             .getLabels()
             .get("kubernetes.io/hostname");
-    disk = LimitedVolume.make(node::exec, client, namespace, host, JOURNAL);
+    disk = LimitedVolume.make(node::exec, client, namespace, host, JOURNAL, 1_024);
   }
 
   void theJournalDiskIsFullUntilItGrows(GatewayClient gateway) throws Exception {

@@ -12,11 +12,14 @@ import java.util.stream.Stream;
  * How a node uses the checkpoints in archives.
  *
  * @param sources in the order in which they are tried
- * @param inBackground whether the node starts before it has downloaded them. A node of a cluster
- *     has to: after a restore it has every shard until the controller has heard from it
+ * @param inBackground whether the node starts before it has downloaded them, as in a cluster
+ * @param restoredStamp the moment that the cluster was restored to; 0 if it was not
  */
 public record CheckpointArchiving(
-    List<CheckpointArchive> sources, boolean inBackground, Optional<Uploads> uploads) {
+    List<CheckpointArchive> sources,
+    boolean inBackground,
+    Optional<Uploads> uploads,
+    long restoredStamp) {
   public static final CheckpointArchiving NONE = from(List.of());
 
   /**
@@ -38,11 +41,16 @@ public record CheckpointArchiving(
     return new CheckpointArchiving(
         Stream.concat(uploads.map(Uploads::target).stream(), ancestor.stream()).toList(),
         inBackground,
-        uploads);
+        uploads,
+        0);
+  }
+
+  public CheckpointArchiving restoredAt(long stamp) {
+    return new CheckpointArchiving(sources, inBackground, uploads, stamp);
   }
 
   /** For a node that only downloads, before it starts. */
   public static CheckpointArchiving from(List<CheckpointArchive> sources) {
-    return new CheckpointArchiving(sources, /* inBackground= */ false, Optional.empty());
+    return new CheckpointArchiving(sources, /* inBackground= */ false, Optional.empty(), 0);
   }
 }

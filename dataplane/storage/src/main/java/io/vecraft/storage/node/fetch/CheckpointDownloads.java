@@ -20,9 +20,10 @@ import io.vecraft.storage.shard.state.ShardCut;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.TextPart;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +32,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +60,7 @@ public final class CheckpointDownloads {
   private static final long AFTER_OUTAGE_MS = 10_000;
 
   private static final int ATTEMPTS = 5;
+  private static final int PARTS_AT_ONCE = 8;
 
   private final List<CheckpointArchive> sources;
   private final String cluster;
@@ -64,6 +68,11 @@ public final class CheckpointDownloads {
   private final LastCleanings cleanings = new LastCleanings();
   private final Map<CheckpointSummary, Deadline> damaged = new ConcurrentHashMap<>();
   private final Map<CheckpointArchive, Deadline> away = new ConcurrentHashMap<>();
+
+  private final LongAdder bytes = new LongAdder();
+  private volatile Optional<String> problem = Optional.empty();
+
+  private record Part(Path file, String hash) {}
 
   private record Candidate(
       CheckpointArchive source, ArchivedCheckpoint archived, Manifest manifest) {}
@@ -73,6 +82,42 @@ public final class CheckpointDownloads {
     this.sources = sources;
     this.cluster = cluster;
     this.incarnation = incarnation;
+  }
+
+  /** The bytes that were downloaded. */
+  public long bytes() {
+    return bytes.sum();
+  }
+
+  /** Why the archive or the disk has failed, unless a download has succeeded since. */
+  public Optional<String> problem() {
+    return problem;
+  }
+
+  /** The size of a shard's newest checkpoint; 0 if none is known. */
+  public long size(ShardId shard) {
+    return sources.stream()
+        .flatMap(source -> listed(source, shard).stream())
+        .mapToLong(one -> one.getSummary().getBytes())
+        .findFirst()
+        .orElse(0);
+  }
+
+  private List<ArchivedCheckpoint> listed(CheckpointArchive source, ShardId shard) {
+    try {
+      return away.containsKey(source)
+          ? List.of()
+          : source.list(shard.collectionId(), shard.shard());
+    } catch (RuntimeException e) {
+      failed(source, shard, e);
+      return List.of();
+    }
+  }
+
+  private void failed(CheckpointArchive source, ShardId shard, RuntimeException cause) {
+    LOG.warn("the archived checkpoints of shard {} cannot be used: {}", shard, cause.getMessage());
+    problem = Optional.of("the archived checkpoints cannot be used: " + cause.getMessage());
+    away.put(source, Deadline.afterMillis(AFTER_OUTAGE_MS));
   }
 
   /** Whether {@link #copy} has something to try. */
@@ -105,6 +150,7 @@ public final class CheckpointDownloads {
         Manifest manifest = staged.takeOver(staged.incoming().path(), candidate.manifest());
         requireChecksum(collection, staged, manifest, candidate.archived().getChecksum());
         into.adopt(staged);
+        problem = Optional.empty();
         LOG.info("shard {} continues from an archived checkpoint", shard);
         return Optional.of(manifest);
       } catch (CancellationException e) {
@@ -128,8 +174,7 @@ public final class CheckpointDownloads {
     var points = new ResumePoints(journal);
     for (CheckpointArchive source : sources) {
       try {
-        List<ArchivedCheckpoint> listed =
-            away.containsKey(source) ? List.of() : source.list(shard.collectionId(), shard.shard());
+        List<ArchivedCheckpoint> listed = listed(source, shard);
         Map<Integer, Long> condensed =
             listed.isEmpty() ? Map.of() : retried(() -> condensed(sources.indexOf(source)));
         long cleaned =
@@ -143,8 +188,7 @@ public final class CheckpointDownloads {
                     () -> points.continues(collection, one.manifest(), one.archived(), condensed)))
             .forEach(found::add);
       } catch (RuntimeException e) {
-        LOG.warn("the archived checkpoints of shard {} cannot be used: {}", shard, e.getMessage());
-        away.put(source, Deadline.afterMillis(AFTER_OUTAGE_MS));
+        failed(source, shard, e);
       }
     }
     return found;
@@ -173,7 +217,7 @@ public final class CheckpointDownloads {
     }
   }
 
-  private static void download(Candidate candidate, ShardDirectory into, LongConsumer progress)
+  private void download(Candidate candidate, ShardDirectory into, LongConsumer progress)
       throws IOException {
     into.discard();
     into.create();
@@ -182,19 +226,36 @@ public final class CheckpointDownloads {
         .archived()
         .getFilesList()
         .forEach(file -> parts.put(file.getName(), file.getPartsList()));
+    var wanted = new ArrayList<Part>();
     for (StoredFile file : candidate.manifest().contents().all()) {
       Path path = into.path().resolve(file.name());
       if (!into.path().equals(path.getParent())) {
         throw new IOException(file.name() + " is not the name of a file");
       }
-      try (OutputStream out = Files.newOutputStream(path)) {
-        for (String part : parts.getOrDefault(file.name(), List.of())) {
-          byte[] content =
-              retried(() -> candidate.source().read(candidate.archived().getSummary(), part));
-          out.write(content);
-          progress.accept(content.length);
-        }
-      }
+      Files.createFile(path);
+      parts.getOrDefault(file.name(), List.of()).forEach(hash -> wanted.add(new Part(path, hash)));
+    }
+    CheckpointSummary summary = candidate.archived().getSummary();
+    wanted.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                PARTS_AT_ONCE,
+                part ->
+                    Map.entry(
+                        part.file, retried(() -> candidate.source().read(summary, part.hash)))))
+        .forEachOrdered(part -> {
+          append(part.getKey(), part.getValue());
+          progress.accept(part.getValue().length);
+        });
+  }
+
+  private void append(Path file, byte[] content) {
+    try {
+      Files.write(file, content, StandardOpenOption.APPEND);
+      bytes.add(content.length);
+    } catch (IOException e) {
+      problem = Optional.of("a checkpoint cannot be written to the disk: " + e.getMessage());
+      throw new UncheckedIOException(e);
     }
   }
 

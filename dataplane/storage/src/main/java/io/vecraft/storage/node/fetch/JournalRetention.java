@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -27,6 +28,7 @@ import java.util.stream.LongStream;
  *       previous checkpoint and the records from {@link #neededOffset} on. A replica without a
  *       previous checkpoint needs the whole log; one that has no state needs nothing: it starts
  *       from another node.
+ *   <li>Nothing is cut while a restored shard is unopened: no archive may have those records.
  *   <li>A checkpoint that another node copies can be continued from there.
  * </ul>
  */
@@ -43,6 +45,7 @@ public final class JournalRetention {
 
   private final ReplicaRegistry registry;
   private final Supplier<LongStream> undecided;
+  private final BooleanSupplier isRestoring;
 
   /** Checkpoints that other nodes copy or have just copied. */
   private final Set<Loan> loans = ConcurrentHashMap.newKeySet();
@@ -69,14 +72,16 @@ public final class JournalRetention {
    *
    * @param undecided offsets in TRANSACTION of transactions without an outcome that it has met
    */
-  public JournalRetention(ReplicaRegistry registry, Supplier<LongStream> undecided) {
+  public JournalRetention(
+      ReplicaRegistry registry, Supplier<LongStream> undecided, BooleanSupplier isRestoring) {
+    this.isRestoring = isRestoring;
     this.registry = registry;
     this.undecided = undecided;
   }
 
   /** The first offset of a partition that a replica may need; the maximum if none needs any. */
   public long neededOffset(int partition) {
-    if (partition == Partitions.SYSTEM) {
+    if (partition == Partitions.SYSTEM || isRestoring.getAsBoolean()) {
       return WHOLE_LOG;
     }
     loans.removeIf(Loan::isOver);

@@ -156,7 +156,18 @@ public final class ShardOpener {
   public boolean isDownloadedLater(CollectionState collection, ShardId shard) {
     return config.archiving().inBackground()
         && !Files.exists(directory(shard).path().resolve(Manifest.NAME))
-        && downloads.has(journal, collection, shard);
+        && ((isRestored(collection, shard) && beginning(collection, shard).isEmpty())
+            || downloads.has(journal, collection, shard));
+  }
+
+  /** Whether the shard came with a restore, and is still where it was placed first. */
+  public boolean isRestored(CollectionState collection, ShardId shard) {
+    return collection.getCreatedStamp() <= config.archiving().restoredStamp()
+        && collection.getPlacements(shard.shard()).getMapVersion() <= 1;
+  }
+
+  public CheckpointDownloads downloads() {
+    return downloads;
   }
 
   /** An empty shard that is fed from its first record on. */

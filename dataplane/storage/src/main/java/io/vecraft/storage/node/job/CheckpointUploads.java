@@ -15,11 +15,13 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.ArchivedCheckpoint;
 import io.vecraft.proto.journal.CheckpointSummary;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.DiskStatus;
+import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
@@ -44,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +73,7 @@ final class CheckpointUploads implements AutoCloseable {
   private final JournalApi journal;
   private final BackgroundLoop loop;
   private final Map<ShardId, Uploader> uploaders = new HashMap<>(); // of the thread
+  private List<PartitionStatus> partitions = List.of(); // of the thread
   private volatile boolean closed;
   private volatile Optional<ShardId> uploading = Optional.empty();
 
@@ -114,6 +118,11 @@ final class CheckpointUploads implements AutoCloseable {
   }
 
   private void uploadAll() {
+    try {
+      partitions = journal.status().getPartitionsList();
+    } catch (VecraftException e) {
+      LOG.debug("the size of the journal is unknown", e);
+    }
     List<ShardReplica> own = node.registry().serving().stream().filter(this::isChosen).toList();
     Set<ShardReplica> chosen = Set.copyOf(own);
     uploaders.values().removeIf(uploader -> !chosen.contains(uploader.replica));
@@ -131,7 +140,8 @@ final class CheckpointUploads implements AutoCloseable {
     ShardId shard = replica.shard();
     if (replica.refusal().isPresent()
         || isBeingErased(shard)
-        || replica.measure(ShardState::operations).orElse(0L) < settings.recordsMin()
+        || (replica.measure(ShardState::operations).orElse(0L) < settings.recordsMin()
+            && !isFarBehind(fromBeginning(shard)))
         || placement(shard)
             .filter(p -> !ShardSplits.isRetired(p) && !ShardSplits.isBuilding(p))
             .isEmpty()) {
@@ -145,6 +155,18 @@ final class CheckpointUploads implements AutoCloseable {
     return names
         .get(Math.floorMod(shard.collectionId() + shard.shard(), names.size()))
         .equals(replica.node());
+  }
+
+  private boolean isFarBehind(Map<Integer, Long> resumes) {
+    return UploadRule.isFarBehind(resumes, partitions);
+  }
+
+  /** What a restore reads of a shard without a checkpoint. */
+  private Map<Integer, Long> fromBeginning(ShardId shard) {
+    return Stream.concat(
+            Stream.of(Partitions.TRANSACTION),
+            placement(shard).stream().flatMap(ShardHomes::partitions))
+        .collect(Collectors.toMap(partition -> partition, _ -> 1L));
   }
 
   private Optional<ShardPlacement> placement(ShardId shard) {
@@ -210,6 +232,7 @@ final class CheckpointUploads implements AutoCloseable {
     private final ShardReplica replica;
     private final ShardId shard;
     private Optional<Archived> last = Optional.empty();
+    private Map<Integer, Long> resumes = Map.of();
     private Deadline nextListing = afterIntervals(0);
     private Deadline nextAttempt = afterIntervals(0);
     private long operationsSeen = -1;
@@ -275,6 +298,10 @@ final class CheckpointUploads implements AutoCloseable {
 
     private void remember(ArchivedCheckpoint archived) throws IOException {
       Manifest manifest = Manifest.decode(archived.getLocalManifest().toByteArray());
+      resumes =
+          archived.getResumesList().stream()
+              .filter(at -> at.getPartition() != Partitions.SYSTEM)
+              .collect(Collectors.toMap(at -> at.getPartition(), at -> at.getOffset()));
       last =
           Optional.of(
               new Archived(
@@ -283,8 +310,10 @@ final class CheckpointUploads implements AutoCloseable {
     }
 
     private boolean isDue(Figures now) {
-      return last.map(archived -> UploadRule.isDue(archived, now, replica.frontier(), rests))
-          .orElseGet(() -> replica.measure(ShardState::records).orElse(0) >= settings.recordsMin());
+      return isFarBehind(last.isPresent() ? resumes : fromBeginning(shard))
+          || last.map(archived -> UploadRule.isDue(archived, now, replica.frontier(), rests))
+              .orElseGet(
+                  () -> replica.measure(ShardState::records).orElse(0) >= settings.recordsMin());
     }
 
     private void upload() throws IOException {

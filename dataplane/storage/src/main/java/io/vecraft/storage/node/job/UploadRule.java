@@ -1,7 +1,10 @@
 package io.vecraft.storage.node.job;
 
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.PartitionStatus;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /**
  * When the archive should get another checkpoint of a shard. Pure.
@@ -10,11 +13,18 @@ import java.time.Duration;
  * than four times the last, even if they share no part. A shard that has come to rest is uploaded
  * sooner, but only while that sum is below four times its size: pauses of an import cannot raise it
  * above five.
+ *
+ * <p>A restore reads all records of a partition from where a checkpoint ends, also those of other
+ * shards. So a small or idle shard is uploaded too when that has become too much. Its unchanged
+ * parts cost nothing.
  */
 final class UploadRule {
   private static final int GROWING_PARTS = 4;
   private static final int RESTING_PARTS = 32;
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
+
+  /** Tests with small journals lower it. */
+  private static final long BEHIND_BYTES = Long.getLong("vecraft.upload.behind.bytes", 1L << 30);
 
   private UploadRule() {}
 
@@ -60,6 +70,23 @@ final class UploadRule {
         // The archive must not keep what a compaction has erased.
         || shard.compacted() > last.compacted()
         || (shard.stamp() > last.stamp() && archived.isOld(now));
+  }
+
+  /**
+   * Whether a restore would read too much of the journal.
+   *
+   * @param resumes the offsets at which it would begin, by partition
+   */
+  static boolean isFarBehind(Map<Integer, Long> resumes, List<PartitionStatus> journal) {
+    double bytes = 0;
+    for (PartitionStatus partition : journal) {
+      long end = partition.getLastOffset() + 1;
+      // The records that were cut are taken to be as large as the others.
+      double perRecord =
+          (double) partition.getBytes() / Math.max(1, end - partition.getFirstOffset());
+      bytes += perRecord * Math.max(0, end - resumes.getOrDefault(partition.getPartition(), end));
+    }
+    return bytes >= BEHIND_BYTES;
   }
 
   private static boolean isNew(long added, long all, int parts) {

@@ -62,17 +62,20 @@ final class Feeding implements ReplicaGroup.Owner {
     this.checkpointSoon = checkpointSoon;
   }
 
-  /** Opens all shards that a catalog places here, with replays that are not started. */
-  void load(Catalog catalog) {
+  /** Opens the shards that a catalog places here, with replays that are not started. */
+  void load(Catalog catalog, RestoredShards restored) {
     Map<Integer, List<Opened>> byPartition = new HashMap<>();
     ReplicaRegistry.placements(catalog)
         .forEach((shard, placement) -> {
           CollectionState collection = catalog.collection(shard.collectionId()).orElseThrow();
-          if (ReplicaMap.has(placement, node)
-              && !opener.isUnbuilt(shard, placement)
-              && !opener.isDownloadedLater(collection, shard)) {
+          if (!ReplicaMap.has(placement, node) || opener.isUnbuilt(shard, placement)) {
+            return;
+          }
+          if (!opener.isDownloadedLater(collection, shard)) {
             Opened opened = opener.open(collection, shard);
             byPartition.computeIfAbsent(opened.partition(), _ -> new ArrayList<>()).add(opened);
+          } else if (opener.isRestored(collection, shard)) {
+            restored.add(shard, opener.downloads().size(shard));
           }
         });
     for (int partition : catalog.partitions().data()) {

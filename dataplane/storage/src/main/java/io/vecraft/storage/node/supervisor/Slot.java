@@ -53,6 +53,7 @@ final class Slot {
   private Optional<ReplicaMemory> memory = Optional.empty();
   private Optional<Fed> fed = Optional.empty();
   private String lastFailure = "";
+  private Optional<String> lastReason = Optional.empty();
 
   private record Fed(Feed feed, ReplicaGroup group) {}
 
@@ -256,7 +257,14 @@ final class Slot {
           .log("the replica of {} leaves this node", name);
     } else if (life.state() instanceof ReplicaState.Fetching && before.epoch() != life.epoch()) {
       LOG.info("a replica of {} joins this node", name);
-    } else if (!refusal.equals(before.refusal())) {
+    } else if (replica.isEmpty()
+        && life.state() instanceof ReplicaState.Fetching fetching
+        && fetching.fromArchive()) {
+      LOG.info("{} is looked for in the archive", name);
+    } else if (!refusal.equals(before.refusal())
+        || (replica.isEmpty()
+            && before.state() instanceof ReplicaState.Fetching fetching
+            && fetching.fromArchive())) {
       // A replica that only joins has lost nothing.
       refusal
           .filter(now -> now.kind() == Refusal.Kind.LOST || now.kind() == Refusal.Kind.UNOPENABLE)
@@ -270,6 +278,7 @@ final class Slot {
   synchronized void failed(String job, Throwable failure) {
     boolean repeated = lastFailure.equals(job + failure);
     lastFailure = job + failure;
+    lastReason = Optional.ofNullable(failure.getMessage());
     if (failure instanceof IOException
         || failure instanceof UncheckedIOException
         || failure instanceof DamagedBlockException
@@ -279,6 +288,11 @@ final class Slot {
     } else {
       Threads.failed("the " + job + " of shard " + shard, failure);
     }
+  }
+
+  /** What the last job that failed has said. */
+  synchronized Optional<String> lastFailure() {
+    return lastReason;
   }
 
   /** Returns whether it is gone. */

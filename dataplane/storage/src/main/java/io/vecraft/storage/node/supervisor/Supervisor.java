@@ -51,6 +51,7 @@ public final class Supervisor implements AutoCloseable {
   private final Replays replays;
   private final Map<ShardId, Slot> slots = new ConcurrentHashMap<>();
   private final Feeding feeding;
+  private final RestoredShards restored;
   private final Fetches fetches;
   private final Removals removals;
   private final Slot.Node node;
@@ -89,6 +90,7 @@ public final class Supervisor implements AutoCloseable {
     this.replays = replays;
     this.catalog = registry.newest();
     this.feeding = new Feeding(name, registry, opener, replays, this::slot, checkpointSoon);
+    this.restored = new RestoredShards(name, registry, opener);
     this.fetches = new Fetches(name, directory, registry, opener, feeding);
     this.removals = new Removals(config, directory);
     this.ticks =
@@ -114,7 +116,11 @@ public final class Supervisor implements AutoCloseable {
     Catalog first = catalog;
     sweep();
     removals.deleteMoved(first);
-    feeding.load(first);
+    feeding.load(first, restored);
+  }
+
+  public RestoredShards restored() {
+    return restored;
   }
 
   public void start() {
@@ -141,12 +147,14 @@ public final class Supervisor implements AutoCloseable {
           });
       compared = Optional.of(now);
     }
-    // After a restore all nodes fetch all shards until these are placed: each begins with others.
+    // Nodes that fetch the same shards begin with different ones, and copy the rest from each
+    // other.
     var shuffled = new ArrayList<>(slots.values());
     Collections.shuffle(shuffled);
     for (Slot slot : shuffled) {
       // A replay that is ahead of the catalog may have opened a shard of a later collection.
-      if (slot.shard().collectionId() < now.nextId()) {
+      if (slot.shard().collectionId() < now.nextId() && !restored.holds(now, slot.shard())) {
+        restored.observe(slot);
         tick(slot, place(now, slot));
       }
     }

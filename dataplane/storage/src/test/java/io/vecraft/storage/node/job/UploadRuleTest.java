@@ -3,12 +3,30 @@ package io.vecraft.storage.node.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.storage.node.job.UploadRule.Archived;
 import io.vecraft.storage.node.job.UploadRule.Figures;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class UploadRuleTest {
+  @Test
+  void aShardIsFarBehindWhenARestoreWouldReadAGibibyteForIt() {
+    var cut =
+        PartitionStatus.newBuilder()
+            .setPartition(2)
+            .setFirstOffset(2_001)
+            .setLastOffset(2_100)
+            .setBytes(100 << 20)
+            .build();
+    var other = cut.toBuilder().setPartition(3).build();
+    assertThat(UploadRule.isFarBehind(Map.of(2, 1_078L), List.of(cut, other))).isFalse();
+    assertThat(UploadRule.isFarBehind(Map.of(2, 1_077L), List.of(cut, other))).isTrue();
+    assertThat(UploadRule.isFarBehind(Map.of(2, 1_500L, 3, 1_500L), List.of(cut, other))).isTrue();
+  }
+
   private static final long NOW = Stamp.of(1_000_000, 0, 0);
   private static final long TOMORROW = Stamp.of(1_000_000 + 86_400_000, 0, 0);
 

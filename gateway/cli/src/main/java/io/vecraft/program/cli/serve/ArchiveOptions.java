@@ -15,7 +15,7 @@ final class ArchiveOptions {
       paramLabel = "PLACE",
       description =
           "Copy the journal all the time to a directory on another disk, or to"
-              + " s3://BUCKET/PREFIX?region=REGION, so that every moment of the past can be read"
+              + " s3://BUCKET/PREFIX?region=REGION, gs://BUCKET/PREFIX or az://ACCOUNT/CONTAINER/PREFIX, so that every moment of the past can be read"
               + " and restored. All journal nodes of a cluster need the same.")
   Optional<String> place = Optional.empty();
 
@@ -41,7 +41,7 @@ final class ArchiveOptions {
       names = "--archive-credentials",
       paramLabel = "DIR",
       description =
-          "Directory with the files accessKeyId and secretAccessKey for S3; replaced files hold at"
+          "Directory with the files accessKeyId and secretAccessKey for S3, credentials.json for Google or accountKey for Azure; replaced files hold at"
               + " once. Default: environment, profile or workload identity.")
   Optional<Path> credentials = Optional.empty();
 
@@ -58,7 +58,8 @@ final class ArchiveOptions {
               credentials,
               Duration.ofSeconds(windowS),
               checkpoints.settings(),
-              keys.file));
+              keys.file,
+              Optional.empty()));
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }

@@ -12,6 +12,7 @@ import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.role.JournalMembers;
 import io.vecraft.program.role.JournalProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -169,7 +170,7 @@ public final class JournalServeCommand implements Callable<Integer> {
                   restore.ifArchived));
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
-    } catch (VecraftException | StoreException e) {
+    } catch (VecraftException | StoreException | UncheckedIOException e) {
       leaveForKubernetes(String.valueOf(e.getMessage()));
       throw e;
     }

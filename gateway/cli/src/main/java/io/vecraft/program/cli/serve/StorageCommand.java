@@ -2,6 +2,7 @@ package io.vecraft.program.cli.serve;
 
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.CheckpointSettings;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
@@ -91,7 +92,7 @@ public final class StorageCommand implements Callable<Integer> {
       names = "--restore-from",
       paramLabel = "PLACE",
       description =
-          "The archive that the cluster was restored from; shards begin with its checkpoints."
+          "The archive that the cluster was restored from, with the checkpoints and records of shards."
               + " Default: that of --archive.")
   Optional<String> restoreFrom = Optional.empty();
 
@@ -144,14 +145,17 @@ public final class StorageCommand implements Callable<Integer> {
               .map(place ->
                   new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, restoreCredentials)
                       .withKeys(restoreKeyFile))
-              .or(() -> own);
+              .or(() -> own)
+              .map(source ->
+                  source.with(
+                      rebuildIndexes ? CheckpointSettings.NONE : CheckpointSettings.DEFAULTS));
       return new StorageProcess.Settings(
           data,
           pool,
           Duration.ofMillis(checkpointIntervalMs),
           CompactionSettings.DEFAULTS.withInterval(Duration.ofMillis(compactionIntervalMs)),
           own,
-          restored.filter(_ -> !rebuildIndexes),
+          restored,
           Duration.ofSeconds(warmUpSeconds),
           LimitOptions.engine(spec));
     } catch (IllegalArgumentException e) {

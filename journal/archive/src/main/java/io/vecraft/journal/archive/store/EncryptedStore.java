@@ -162,7 +162,8 @@ public final class EncryptedStore implements ObjectStore {
                     return new byte[0];
                   }
                 },
-                version.deletion()))
+                version.deletion(),
+                version.softDeleted()))
         .toList();
   }
 

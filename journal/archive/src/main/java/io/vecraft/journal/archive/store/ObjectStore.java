@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive.store;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -44,8 +45,27 @@ public interface ObjectStore extends AutoCloseable {
     return List.of();
   }
 
-  /** What a bucket with versions has kept of an object that was replaced or deleted. */
-  record EarlierVersion(String name, String id, Supplier<byte[]> content, Runnable deletion) {}
+  /**
+   * What a bucket has kept of an object that was replaced or deleted.
+   *
+   * @param softDeleted when it was deleted, if the bucket keeps it for some days more. It then has
+   *     no readable content, and cannot be deleted
+   */
+  record EarlierVersion(
+      String name,
+      String id,
+      Supplier<byte[]> content,
+      Runnable deletion,
+      Optional<Instant> softDeleted) {
+    public EarlierVersion(String name, String id, Supplier<byte[]> content, Runnable deletion) {
+      this(name, id, content, deletion, Optional.empty());
+    }
+
+    public static EarlierVersion softDeleted(String name, String id, Instant when) {
+      return new EarlierVersion(
+          name, id + "/deleted", () -> new byte[0], () -> {}, Optional.of(when));
+    }
+  }
 
   /**
    * The earlier versions of all objects below a folder.

@@ -12,6 +12,7 @@ import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.partition.Decision.Accepted;
@@ -27,6 +28,7 @@ import io.vecraft.proto.journal.PartitionRole;
 import io.vecraft.proto.journal.PartitionSnapshot;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RememberedRequest;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.TransactionOutcome;
 import java.util.List;
 import java.util.Optional;
@@ -117,6 +119,32 @@ public final class PartitionState {
     remembered.forEach(state.requests::add);
     state.requests.evict(state.lastStamp);
     return state;
+  }
+
+  /**
+   * The state before the tail of a restored partition. Each shard is open where the restored
+   * catalog has it, and the records of the tail then repeat its last changes. A move is never
+   * cancelled, so the controller seals its shard again.
+   */
+  public static PartitionState beforeTail(
+      PartitionSettings settings, long firstOffset, Catalog restored) {
+    var snapshot =
+        PartitionSnapshot.newBuilder()
+            .setLastOffset(firstOffset - 1)
+            .setFeatureLevel(restored.featureLevel());
+    for (CollectionState collection : restored.collections()) {
+      for (ShardPlacement head : ShardFamilies.heads(collection)) {
+        if (head.getPartition() == settings.partition()) {
+          snapshot
+              .addShardsBuilder()
+              .setCollectionId(collection.getId())
+              .setShard(head.getShard())
+              .setEpoch(head.getEpoch())
+              .setSchemaStamp(collection.getSchemaStamp());
+        }
+      }
+    }
+    return restore(settings, snapshot.build(), List.of());
   }
 
   /** Everything but the remembered requests. */

@@ -137,6 +137,16 @@ public final class SegmentStore implements AutoCloseable {
     }
   }
 
+  /**
+   * Has an empty store begin at an offset, as if the earlier records had been removed. It can be
+   * opened again only once it has a sealed segment, which keeps the state.
+   */
+  public void beginAt(long firstOffset) throws IOException {
+    assert writtenOffset == 0 : "the store has records";
+    new LogStart(firstOffset, 0).write(files, settings.directory());
+    writtenOffset = firstOffset - 1;
+  }
+
   /** Whether the segment being written is due to be sealed. Any thread may ask. */
   public boolean due() {
     return view.active()

@@ -3,6 +3,8 @@ package io.vecraft.journal.log.server;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.LocalClockMember;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.log.partition.PartitionState;
@@ -19,8 +21,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -87,7 +92,7 @@ public final class JournalRestore {
             .join();
       }
       for (PartitionStatus partition : source.status().getPartitionsList()) {
-        PartitionState unused = restore.copy(partition);
+        PartitionState unused = restore.copy(partition, Optional.empty());
       }
       identity.write(restore.files, config.directory());
     } catch (IOException e) {
@@ -102,18 +107,24 @@ public final class JournalRestore {
    * the same records.
    *
    * @param source as for {@link #write}
+   * @param tails the first offsets of the partitions that are not copied whole
    * @param written as for {@link #write}
    * @throws UncheckedIOException when the disk is full, for example
    */
   public static void writeReplicas(
-      JournalConfig config, ReplicaConfig replica, JournalApi source, LongConsumer written) {
-    writeReplicas(config, replica, source, written, new DiskFiles());
+      JournalConfig config,
+      ReplicaConfig replica,
+      JournalApi source,
+      Map<Integer, Long> tails,
+      LongConsumer written) {
+    writeReplicas(config, replica, source, tails, written, new DiskFiles());
   }
 
   static void writeReplicas(
       JournalConfig config,
       ReplicaConfig replica,
       JournalApi source,
+      Map<Integer, Long> tails,
       LongConsumer written,
       FileAccess files) {
     ClusterIdentity identity = replica.cluster();
@@ -124,14 +135,24 @@ public final class JournalRestore {
     var held = new PartitionAssignments(Map.of());
     try {
       files.makeDirectories(config.directory());
-      for (PartitionStatus partition : source.status().getPartitionsList()) {
+      Catalog catalog = Catalog.empty(identity.partitions());
+      for (PartitionStatus partition : systemFirst(source)) {
         int number = partition.getPartition();
+        Optional<PartitionState> before = Optional.empty();
+        if (tails.containsKey(number)) {
+          before =
+              Optional.of(
+                  PartitionState.beforeTail(
+                      config.partition(number, identity), tails.getOrDefault(number, 1L), catalog));
+        }
+        PartitionState state = restore.copy(partition, before);
+        catalog = number == Partitions.SYSTEM ? state.catalog() : catalog;
         RestoredReplica.complete(
             raft,
             config.segments(number, identity),
             config.partition(number, identity),
             restore.files,
-            restore.copy(partition));
+            state);
         if (!identity.partitions().all().contains(number)) {
           held = held.added(number, replica.members());
         }
@@ -146,6 +167,28 @@ public final class JournalRestore {
     }
   }
 
+  private static List<PartitionStatus> systemFirst(JournalApi source) {
+    return source.status().getPartitionsList().stream()
+        .sorted(Comparator.comparing(one -> one.getPartition() != Partitions.SYSTEM))
+        .toList();
+  }
+
+  /** The bytes that a journal can take in its directory, which exists and is empty. */
+  public static long limit(JournalConfig config) {
+    try {
+      JournalLimits limits = config.limits();
+      return new JournalSpace(
+              0,
+              0,
+              new DiskFiles().usableBytes(config.directory()),
+              limits.diskReserveBytes(),
+              limits.diskBytes())
+          .limit();
+    } catch (IOException e) {
+      throw cannotWrite(config.directory(), e);
+    }
+  }
+
   /** The failure of a restore to write to a directory, with its cause and the remedy. */
   public static UncheckedIOException cannotWrite(Path directory, IOException cause) {
     // The message of an exception about a file may be no more than its name.
@@ -154,20 +197,28 @@ public final class JournalRestore {
             ? cause.toString()
             : String.valueOf(cause.getMessage());
     return new UncheckedIOException(
-        ("cannot write to %s: %s. The restore needs a writable disk with space for the whole"
+        ("cannot write to %s: %s. The restore needs a writable disk with space for the"
                 + " journal: free space or use a larger disk, then start it again")
             .formatted(directory, why),
         cause);
   }
 
-  /** Continues after the last record that is there; returns the state after the last one. */
-  private PartitionState copy(PartitionStatus partition) throws IOException {
+  /**
+   * Continues after the last record that is there; returns the state after the last one.
+   *
+   * @param before the state before a tail. An interrupted tail begins again
+   */
+  private PartitionState copy(PartitionStatus partition, Optional<PartitionState> before)
+      throws IOException {
     int number = partition.getPartition();
     if (partition.getFirstOffset() > 1) {
       throw new VecraftException(
           ErrorCode.SNAPSHOT_EXPIRED,
           "partition %d can be restored from record %d on only: the source lacks the earlier ones"
               .formatted(number, partition.getFirstOffset()));
+    }
+    if (before.isPresent()) {
+      files.deleteTree(config.segments(number, identity).directory());
     }
     SegmentStore.Opened opened =
         SegmentStore.open(
@@ -178,8 +229,11 @@ public final class JournalRestore {
               throw new UncheckedIOException(what, new IOException(cause.getMessage(), cause));
             },
             MachineTime.SYSTEM);
-    PartitionState state = opened.state();
+    PartitionState state = before.orElse(opened.state());
     try (SegmentStore store = opened.store()) {
+      if (before.isPresent()) {
+        store.beginAt(state.lastOffset() + 1);
+      }
       while (state.lastOffset() < partition.getLastOffset()) {
         if (store.due()) {
           store.seal(state.snapshot());
@@ -198,6 +252,9 @@ public final class JournalRestore {
         written.accept(batch.getRecordsCount());
       }
       store.sync();
+      if (before.isPresent()) {
+        store.seal(state.snapshot());
+      }
     }
     return state;
   }

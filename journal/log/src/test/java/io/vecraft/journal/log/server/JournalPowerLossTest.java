@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -114,7 +115,7 @@ final class JournalPowerLossTest {
       append(server, Appends.open(1, 0));
       append(server, Appends.of("w", Appends.upsert(1, 0, "r", 300)));
       Consumer<Path> restore =
-          root -> JournalRestore.writeReplicas(config(root), replica, server, _ -> {});
+          root -> JournalRestore.writeReplicas(config(root), replica, server, Map.of(), _ -> {});
       List<DiskImage> images = disk.imagesDuring(random, 1, () -> restore.accept(disk.root()));
       List<Path> complete = names(disk.root());
       assertThat(names(boot(disk.synced()))).isEqualTo(complete);

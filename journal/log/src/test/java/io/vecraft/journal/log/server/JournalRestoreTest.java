@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,8 @@ final class JournalRestoreTest {
       JournalApi source = inSmallBatches(server);
       Consumer<JournalConfig> restore =
           replicated
-              ? to -> JournalRestore.writeReplicas(to, replica, source, count -> {}, files)
+              ? to ->
+                  JournalRestore.writeReplicas(to, replica, source, Map.of(), count -> {}, files)
               : to -> JournalRestore.write(to, CLUSTER, source, 1, count -> {}, files);
       int changes = 0;
       for (boolean failed = true; failed; changes++) {

@@ -13,6 +13,7 @@ import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.GetOffsetRequest;
+import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.Record;
 import java.nio.file.Path;
@@ -27,8 +28,9 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Journal nodes that begin with the records of another journal. */
 @Tag("ci_tier")
@@ -45,6 +47,7 @@ final class RestoredJournalTest {
   private final Map<String, JournalServer> nodes = new TreeMap<>();
   private FileClockBound bound;
   private QuorumClock clock;
+  private long schema;
 
   @BeforeEach
   void open() {
@@ -99,8 +102,9 @@ final class RestoredJournalTest {
         && node.getOffset(barrier).handle((p, error) -> error == null).join();
   }
 
-  private static Append write(int i) {
-    return Appends.of("w" + i, Appends.upsert(1, 0, "r" + i, 3_000));
+  private Append write(int i) {
+    return Appends.of(
+        "w" + i, Appends.upsert(1, 0, "r" + i, 3_000).toBuilder().setSchemaStamp(schema).build());
   }
 
   private static AppendResult append(Supplier<JournalServer> to, Append append) {
@@ -108,12 +112,15 @@ final class RestoredJournalTest {
     return RaftCluster.appendAgain(() -> to.get().appendBatch(batch)).getResults(0);
   }
 
-  private static List<Record> records(JournalServer from) {
+  private static List<Record> records(JournalServer from, long first) {
     var all = new ArrayList<Record>();
     while (true) {
       List<Record> next =
           from.pull(
-                  PullRequest.newBuilder().setPartition(DATA).setFromOffset(all.size() + 1).build())
+                  PullRequest.newBuilder()
+                      .setPartition(DATA)
+                      .setFromOffset(all.size() + first)
+                      .build())
               .getRecordsList();
       if (next.isEmpty()) {
         return all;
@@ -122,18 +129,39 @@ final class RestoredJournalTest {
     }
   }
 
-  @Test
-  void theyContinueItAndBringItToNewMembers() {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 60})
+  void theyContinueItAndBringItToNewMembers(long first) {
+    Map<Integer, Long> tails = first == 1 ? Map.of() : Map.of(DATA, first);
     AppendResult last;
     List<Record> before;
     try (JournalServer source = JournalServer.open(config("source"), clock)) {
+      var create = Operation.newBuilder();
+      create
+          .getCreateCollectionBuilder()
+          .getDefinitionBuilder()
+          .setName("c")
+          .setDimension(1)
+          .setMetric("l2")
+          .setShards(1);
+      schema =
+          source
+              .appendBatch(
+                  AppendBatchRequest.newBuilder()
+                      .setPartition(Partitions.SYSTEM)
+                      .addAppends(Append.newBuilder().addOperations(create))
+                      .build())
+              .join()
+              .getResults(0)
+              .getStamp();
+
       append(() -> source, Appends.open(1, 0));
       for (int i = 1; i < BEFORE; i++) {
         append(() -> source, write(i));
       }
       last = append(() -> source, write(BEFORE));
-      before = records(source);
-      assertThat(before).hasSize(BEFORE + 1);
+      before = records(source, first);
+      assertThat(before).hasSize((int) (BEFORE + 2 - first));
       for (String name : FIRST) {
         // The first attempt is interrupted.
         if (name.equals("b")) {
@@ -144,14 +172,17 @@ final class RestoredJournalTest {
                           config(name),
                           replica(name),
                           source,
+                          tails,
                           count -> {
                             attempts.add(count);
-                            throw new IllegalStateException("interrupted");
+                            if (count > 1) {
+                              throw new IllegalStateException("interrupted");
+                            }
                           })))
               .hasMessage("interrupted");
-          assertThat(attempts).hasSize(1);
+          assertThat(attempts).as("SYSTEM, then data").hasSize(2);
         }
-        JournalRestore.writeReplicas(config(name), replica(name), source, count -> {});
+        JournalRestore.writeReplicas(config(name), replica(name), source, tails, count -> {});
       }
     }
     FIRST.forEach(this::start);
@@ -166,8 +197,12 @@ final class RestoredJournalTest {
     nodes.get("d").joinPartition(DATA, 1);
     RaftCluster.again(() -> leader().admin().addMember(DATA, member("d")));
     for (JournalServer node : nodes.values()) {
-      await().atMost(PATIENCE).until(() -> records(node).size() == BEFORE + 2);
-      assertThat(records(node)).startsWith(before.toArray(Record[]::new));
+      await().atMost(PATIENCE).until(() -> records(node, first).size() == before.size() + 1);
+      assertThat(records(node, first)).startsWith(before.toArray(Record[]::new));
+      assertThat(node.status().getPartitionsList())
+          .filteredOn(one -> one.getPartition() == DATA)
+          .singleElement()
+          .matches(one -> one.getFirstOffset() == first);
     }
 
     RaftCluster.each(FIRST, name -> nodes.get(name).close());

@@ -5,12 +5,14 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.vecraft.crd.cluster.ArchiveSpec;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.RestoreSpec;
 import io.vecraft.operator.cluster.pods.PodParts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -64,11 +66,24 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
   }
 
   /**
-   * For storage nodes. Their Pods know of a restore only on request, so that a new operator does
-   * not restart those of a restored cluster.
+   * For storage nodes, which read their own archive unless they are given another.
+   *
+   * @param present their set. One that does not know of the restore stays so, or a new operator
+   *     would restart its Pods
    */
-  public JournalArchive ofStorage() {
-    return new JournalArchive(archive, restore.filter(spec -> spec.checkpoints() != null));
+  public JournalArchive ofStorage(Optional<StatefulSet> present) {
+    boolean knows =
+        present
+            .map(set ->
+                set.getSpec().getTemplate().getSpec().getContainers().stream()
+                    .flatMap(container -> container.getArgs().stream())
+                    .anyMatch(argument -> argument.startsWith("--restore-from=")))
+            .orElse(true);
+    return new JournalArchive(
+        archive,
+        restore.filter(spec ->
+            spec.checkpoints() != null
+                || (knows && archive.filter(own -> own.url().equals(spec.url())).isEmpty())));
   }
 
   /** The arguments of storage nodes. */
@@ -153,11 +168,23 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
     return secrets;
   }
 
+  /** Azure gives a workload identity only to Pods that ask for it. */
+  private Map<String, String> identityLabels() {
+    return Stream.concat(
+                archive.map(ArchiveSpec::url).stream(), restore.map(RestoreSpec::url).stream())
+            .anyMatch(url -> url.startsWith("az:"))
+        ? Map.of("azure.workload.identity/use", "true")
+        : Map.of();
+  }
+
   public PodTemplateSpec withAccount(PodTemplateSpec template) {
     return archive
         .flatMap(spec -> Optional.ofNullable(spec.serviceAccount()))
         .map(account ->
             new PodTemplateSpecBuilder(template)
+                .editMetadata()
+                .addToLabels(identityLabels())
+                .endMetadata()
                 .editSpec()
                 .withServiceAccountName(account)
                 .endSpec()

@@ -137,6 +137,7 @@ public final class ClusterReport {
   public enum Step {
     /** Any step that has met a foreign object. */
     FOREIGN,
+    RESTORE,
     ZONES,
     SECRETS,
     VOLUMES,
@@ -168,7 +169,12 @@ public final class ClusterReport {
             .or(() -> known);
     Optional<Finding> restored =
         Optional.ofNullable(resource.getSpec().restore())
-            .flatMap(wanted -> database.flatMap(is -> DatabaseReport.restored(wanted, is)));
+            .filter(_ ->
+                observed.findings().stream()
+                    .noneMatch(found -> found.type().equals(DatabaseReport.RESTORED)))
+            .flatMap(wanted -> database.flatMap(is -> DatabaseReport.restored(wanted, is)))
+            .map(found ->
+                observed.report().database().map(now -> now.withCaveats(found)).orElse(found));
     Stream.concat(observed.findings().stream(), restored.stream())
         .forEach(f -> areas.add(f.type(), f.holds(), f.reason(), f.message()));
     ready(resource, observed, areas.list(), conditions);

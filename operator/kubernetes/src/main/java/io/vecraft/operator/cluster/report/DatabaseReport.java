@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param origin as {@code GET /v1/cluster} has it; missing for an image that does not report it
  */
 public record DatabaseReport(String id, JsonNode origin, String release) {
-  static final String RESTORED = "Restored";
+  public static final String RESTORED = "Restored";
 
   static Optional<DatabaseReport> of(JsonNode cluster) {
     return Optional.ofNullable(cluster.path("cluster_id").textValue())
@@ -70,6 +70,30 @@ public record DatabaseReport(String id, JsonNode origin, String release) {
                 ("this cluster began empty, and its archive has the earlier database %s, which ends at %s. To continue that one, set restore.ifArchived and restore.cluster,"
                         + " and create the cluster again without its volumes. To leave it, add its id to archive.earlierDatabases")
                     .formatted(other.path("id").asText(), other.path("ended").asText())));
+  }
+
+  /** Adds what a restored database still lacks. */
+  Finding withCaveats(Finding restored) {
+    if (!restored.holds()) {
+      return restored;
+    }
+    String message = restored.message();
+    if (origin.has("retries_from")) {
+      message +=
+          "; retries of requests from before %s are applied again"
+              .formatted(origin.path("retries_from").asText());
+    }
+    if (!origin.path("needs_source").asBoolean()) {
+      return new Finding(RESTORED, true, RESTORED, message);
+    }
+    message += "; keep the archive of that database and spec.restore until its objects are copied";
+    return origin.has("source_problem")
+        ? new Finding(
+            RESTORED,
+            false,
+            "Failed",
+            message + ", which fails: " + origin.path("source_problem").asText())
+        : new Finding(RESTORED, true, "NeedsSource", message);
   }
 
   /** What has come of {@code spec.restore}; empty while that is unknown. */

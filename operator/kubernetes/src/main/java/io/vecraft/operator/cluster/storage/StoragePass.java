@@ -112,7 +112,8 @@ public final class StoragePass {
       StoragePlan plan = plan(set.part(), step(set.part(), set.spec()), leaving, attempt);
       plan.waiting().ifPresent(waiting::add);
       refused |= plan.refused();
-      planned.add(new StorageSet.Planned(set, plan));
+      planned.add(
+          new StorageSet.Planned(set, plan, Optional.ofNullable(sets.get(names.of(set.part())))));
     }
     for (Pool pool : left) {
       attempt.run(() -> waiting.add(remove(pool)));

@@ -10,6 +10,7 @@ import io.vecraft.operator.cluster.layout.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +25,9 @@ public record StorageSet(PodGroup part, StorageSpec spec) {
    *
    * @param set that is wanted
    * @param plan for this pass
+   * @param present empty if it does not exist yet
    */
-  public record Planned(StorageSet set, StoragePlan plan) {}
+  public record Planned(StorageSet set, StoragePlan plan, Optional<StatefulSet> present) {}
 
   /**
    * All desired sets, the shared one first.
