@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedSet;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.ErrorCode;
@@ -35,7 +36,7 @@ public final class Inheritance implements AutoCloseable {
   static final String COPYING =
       "the archive is still copying the objects of the database that it was restored from";
 
-  private static final Duration SOON = Duration.ofSeconds(2);
+  private static final Duration SOON = Duration.ofSeconds(5);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(15);
 
   /** A node that was paused while it wrote the reference may still complete that. */
@@ -44,6 +45,10 @@ public final class Inheritance implements AutoCloseable {
   private final RestorePoint restored;
   private final JournalApi journal;
   private final Supplier<ClusterArchive> opener;
+
+  /** Opened once, because it keeps the list of objects. */
+  private final Supplier<ClusterArchive> followed;
+
   private final Optional<List<Supplier<Archive>>> sources;
   private Optional<BackgroundLoop> loop = Optional.empty();
   private volatile boolean needsSource;
@@ -65,6 +70,7 @@ public final class Inheritance implements AutoCloseable {
     this.restored = restored;
     this.journal = journal;
     this.opener = opener;
+    this.followed = Suppliers.memoize(opener::get);
     this.sources = sources;
     this.needsSource = restored.getFirstOffsetsCount() > 0;
   }
@@ -117,7 +123,7 @@ public final class Inheritance implements AutoCloseable {
   /** Runs once, and continues what an earlier run has begun. */
   void run(BooleanSupplier isResponsible, Runnable onLoss) {
     try {
-      ClusterArchive archive = opener.get();
+      ClusterArchive archive = followed.get();
       boolean hasMark = hasMark(archive);
       Optional<Inherited> list = archive.store().listed(archive.folder());
       needsSource = list.isPresent() || (!hasMark && restored.getFirstOffsetsCount() > 0);
