@@ -67,6 +67,8 @@ spec:
         - "--data=/var/lib/vecraft"
         - "--listen=0.0.0.0:9000"
         - "--advertise=$(POD_NAME).again-storage.data.svc.cluster.local:9000"
+        - "--restore-from=s3://backups/safe?region=eu-west-1"
+        - "--restore-credentials=/etc/vecraft/restore"
         env:
         - name: "POD_NAME"
           valueFrom:
@@ -134,6 +136,9 @@ spec:
         volumeMounts:
         - mountPath: "/var/lib/vecraft"
           name: "data"
+        - mountPath: "/etc/vecraft/restore"
+          name: "restore"
+          readOnly: true
         - mountPath: "/etc/vecraft/tls"
           name: "tls"
           readOnly: true
@@ -159,6 +164,11 @@ spec:
         topologyKey: "topology.kubernetes.io/zone"
         whenUnsatisfiable: "ScheduleAnyway"
       volumes:
+      - name: "restore"
+        secret:
+          defaultMode: 288
+          optional: true
+          secretName: "archive"
       - name: "tls"
         secret:
           defaultMode: 288
