@@ -299,6 +299,7 @@ FIGURES: dict[str, Callable[[], str]] = {
     "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
     "journal": journal,
     "overload": overload,
+    "restores": lambda: whole("restores", "restores"),
     "vanish": vanish,
     "matrix": matrix,
     "shards": lambda: latencies(read("matrix")["shards"], "shards"),

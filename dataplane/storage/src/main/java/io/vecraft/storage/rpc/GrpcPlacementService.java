@@ -55,9 +55,10 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
           var report = ReportResponse.newBuilder();
           if (request.getPlacesUnopened()) {
             node.restored().expectPlacement();
-            // First, so that a shard which is opened meanwhile is in both lists, and not in
-            // neither.
+            // These come first, so that a shard which is opened meanwhile is not left out.
             report.addAllReplicas(NodeReports.unopened(node));
+          } else if (request.getNeedsAtStamp() == 0) {
+            node.restored().expectNoPlacement();
           }
           report.mergeFrom(NodeReports.of(node).build());
           if (request.getNeedsAtStamp() > 0) {

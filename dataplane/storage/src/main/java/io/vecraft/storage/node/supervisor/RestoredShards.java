@@ -20,7 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * such controller fetches all of them. Safe for concurrent use.
  */
 public final class RestoredShards {
-  private static final long PATIENCE_MS = 30_000;
+  /** A controller begins only when the restored journal answers, which is slow on busy machines. */
+  private static final long PATIENCE_MS = 180_000;
 
   private final String node;
   private final ReplicaRegistry registry;
@@ -44,6 +45,11 @@ public final class RestoredShards {
   /** Notes that a controller is at work which places unopened shards. */
   public void expectPlacement() {
     patience = Deadline.afterMillis(PATIENCE_MS);
+  }
+
+  /** Notes a controller of an earlier release, which places only shards that are open. */
+  public void expectNoPlacement() {
+    patience = Deadline.afterMillis(0);
   }
 
   /** Whether a shard must not be fetched yet. */
