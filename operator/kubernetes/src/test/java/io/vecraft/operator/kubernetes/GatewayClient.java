@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.LocalPortForward;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,14 +19,19 @@ import java.util.Base64;
 final class GatewayClient implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private final HttpClient http;
-  private final String scheme;
-  private final LocalPortForward forward;
+  private final String endpoint;
+  private final Closeable forward;
   private final String key;
   private String session = "";
 
   private GatewayClient(HttpClient http, String scheme, LocalPortForward forward, Secret key) {
+    // By a name that a certificate can be good for.
+    this(http, scheme + "://localhost:" + forward.getLocalPort(), (Closeable) forward, key);
+  }
+
+  private GatewayClient(HttpClient http, String endpoint, Closeable forward, Secret key) {
     this.http = http;
-    this.scheme = scheme;
+    this.endpoint = endpoint;
     this.forward = forward;
     this.key =
         new String(Base64.getDecoder().decode(key.getData().get("key")), StandardCharsets.UTF_8);
@@ -34,6 +40,11 @@ final class GatewayClient implements AutoCloseable {
   /** Gateways that speak HTTP. */
   static GatewayClient http(LocalPortForward forward, Secret key) {
     return new GatewayClient(HttpClient.newHttpClient(), "http", forward, key);
+  }
+
+  /** Gateways behind a port of the node. A forwarded port carries only 80 kB a second. */
+  static GatewayClient http(URI endpoint, Secret key) {
+    return new GatewayClient(HttpClient.newHttpClient(), endpoint.toString(), () -> {}, key);
   }
 
   /**
@@ -50,16 +61,11 @@ final class GatewayClient implements AutoCloseable {
   /** Runs a program that finds the gateways and the key in its environment. */
   int run(Path program) throws IOException, InterruptedException {
     var builder = new ProcessBuilder(program.toString()).redirectErrorStream(true);
-    builder.environment().put("VECRAFT_ENDPOINT", endpoint());
+    builder.environment().put("VECRAFT_ENDPOINT", endpoint);
     builder.environment().put("VECRAFT_API_KEY", key);
     Process process = builder.start();
     process.getInputStream().transferTo(System.out);
     return process.waitFor();
-  }
-
-  private String endpoint() {
-    // By a name that a certificate can be good for.
-    return scheme + "://localhost:" + forward.getLocalPort();
   }
 
   /** What a gateway answered. */
@@ -77,7 +83,7 @@ final class GatewayClient implements AutoCloseable {
   Answer send(String method, String path, String body, String... headers)
       throws IOException, InterruptedException {
     var request =
-        HttpRequest.newBuilder(URI.create(endpoint() + path))
+        HttpRequest.newBuilder(URI.create(endpoint + path))
             .version(HttpClient.Version.HTTP_1_1)
             .header("Authorization", "Bearer " + key)
             .header("Content-Type", "application/json")

@@ -57,11 +57,21 @@ class OutgrownVolumeTest {
         LimitedVolume.make(
             node::exec, node.client(), NAMESPACE, host, "main-journal-0", VOLUME_MIB);
     var delivery = new DirectDelivery(node, NAMESPACE);
-    delivery.commit(edit(database.manifests(), "env: [", "env: [" + SCALED));
+    delivery.commit(
+        edit(
+            database.manifests(),
+            "env: [",
+            "env: [" + SCALED,
+ // The volume is in memory, and counts towards the limit of the Pod.
+ "768Mi}}}\n  storage", "%dMi}}}\n  storage".formatted(768 + VOLUME_MIB),
+            "gateway: {",
+            "gateway: {service: {type: NodePort, nodePort: %d}, ".formatted(ThreeNodes.NODE_PORT)));
     delivery.awaitHealthy();
     database.write(0);
+    var gateway =
+        GatewayClient.http(node.endpoint(), database.get(Secret.class, "main-bootstrap-key"));
     for (int number = 1; number <= COLLECTIONS; number++) {
-      fill("/v1/collections/c" + number);
+      fill(gateway, "/v1/collections/c" + number);
       if (number > 1) {
         database.call("DELETE", "/v1/collections/c" + (number - 1), "");
       }
@@ -90,9 +100,9 @@ class OutgrownVolumeTest {
     disk.remove(node.client());
   }
 
-  private void fill(String collection) throws Exception {
+  private void fill(GatewayClient gateway, String collection) throws Exception {
     database.call("PUT", collection, "{\"dimension\":1}");
-    Secret key = database.get(Secret.class, "main-bootstrap-key");
+
     for (int first = 0;
         (long) first * TEXT_BYTES * COLLECTIONS < (3L * VOLUME_MIB << 20);
         first += BATCH) {
@@ -102,8 +112,7 @@ class OutgrownVolumeTest {
                   "{\"id\":\"%d\",\"vector\":[1],\"metadata\":{\"t\":\"%s\"}}"
                       .formatted(id, text()))
               .collect(Collectors.joining(",", "{\"vectors\":[", "]}"));
-      Callable<Boolean> written =
-          () -> database.call(key, "POST", collection + "/vectors", body).status() == 200;
+      Callable<Boolean> written = () -> gateway.post(collection + "/vectors", body).status() == 200;
       if (!written.call()) {
         OneNode.await("the journal has room", written);
       }
