@@ -1698,7 +1698,7 @@ spec:
                             \ 'POD_IP', 'NODE_NAME', 'ETCD_USER']))"
                       replicas:
                         default: 3
-                        description: "Members: 1, 3 or 5; cannot be changed."
+                        description: "Members: 1, 3 or 5. Can only grow."
                         type: "integer"
                         maximum: 2147483647
                         minimum: -2147483647
@@ -1774,9 +1774,6 @@ spec:
                     - fieldPath: ".replicas"
                       message: "etcd has 1, 3 or 5 replicas"
                       rule: "self.replicas in [1, 3, 5]"
-                    - fieldPath: ".replicas"
-                      message: "the number of etcd replicas cannot be changed yet"
-                      rule: "self.replicas == oldSelf.replicas"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "etcd needs exactly one of managed and external"
@@ -3850,8 +3847,8 @@ spec:
                         \ 'POD_IP', 'NODE_NAME', 'ETCD_USER']))"
                   replicas:
                     default: 3
-                    description: "Journal nodes: 1 (no fault tolerated), 3 or 5; cannot\
-                      \ be changed."
+                    description: "Journal nodes: 1 (no fault tolerated), 3 or 5. Can\
+                      \ only grow."
                     type: "integer"
                     maximum: 2147483647
                     minimum: -2147483647
@@ -3926,9 +3923,6 @@ spec:
                   message: "the journal has 1, 3 or 5 replicas: a majority of them\
                     \ must agree on each write"
                   rule: "self.replicas in [1, 3, 5]"
-                - fieldPath: ".replicas"
-                  message: "the number of journal replicas cannot be changed yet"
-                  rule: "self.replicas == oldSelf.replicas"
                 - fieldPath: ".volume.size"
                   message: "a journal node needs a volume of 1Gi or more"
                   optionalOldSelf: true
@@ -5889,6 +5883,14 @@ spec:
                 - fieldPath: ".maxReplicas"
                   message: "maxReplicas is at least replicas"
                   rule: "!has(self.maxReplicas) || self.maxReplicas >= self.replicas"
+              topology:
+                description: "Compact runs all roles and etcd in the Pods of the journal,\
+                  \ and ignores the sizes of the others. Separate, the default, gives\
+                  \ each role its own Pods."
+                enum:
+                - "Compact"
+                - "Separate"
+                type: "string"
             required:
             - "image"
             type: "object"

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param image of Vecraft, for all roles
  * @param imagePullPolicy of that image
+ * @param topology which Pods run the roles; null: separate ones
  * @param pods settings of all Pods; those of a role are added and take precedence
  * @param etcd the metadata store
  * @param journal the journal nodes
@@ -45,6 +46,9 @@ public record ClusterSpec(
         String image,
     @Default("IfNotPresent") @JsonPropertyDescription("When nodes pull the image.")
         PullPolicy imagePullPolicy,
+    @JsonPropertyDescription(
+            "Compact runs all roles and etcd in the Pods of the journal, and ignores the sizes of the others. Separate, the default, gives each role its own Pods.")
+        @Nullable Topology topology,
     @JsonPropertyDescription("Settings of all Pods.") @Nullable PodSettings pods,
     @Default("{\"managed\": {}}") @JsonPropertyDescription("The metadata store.") EtcdSpec etcd,
     @Default("{}") @JsonPropertyDescription("The journal nodes.") JournalSpec journal,
@@ -97,6 +101,10 @@ public record ClusterSpec(
     certificates = certificates == null ? CertificatesSpec.DEFAULT : certificates;
     authentication = authentication == null ? AuthenticationSpec.DEFAULT : authentication;
     deletionPolicy = deletionPolicy == null ? DeletionPolicy.RETAIN : deletionPolicy;
+  }
+
+  public boolean wantsCompact() {
+    return topology == Topology.COMPACT;
   }
 
   /** Whether its Pods are to be stopped. */

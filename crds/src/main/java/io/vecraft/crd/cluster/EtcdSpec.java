@@ -24,4 +24,9 @@ public record EtcdSpec(
     @JsonPropertyDescription("An existing etcd.") @Nullable ExternalEtcdSpec external) {
   /** A managed one with its defaults. */
   public static final EtcdSpec DEFAULT = new EtcdSpec(ManagedEtcdSpec.DEFAULT, null);
+
+  /** The wanted members of a managed etcd; 0 for an external one. */
+  public int members() {
+    return managed == null ? 0 : managed.replicas();
+  }
 }

@@ -26,10 +26,6 @@ import org.jspecify.annotations.Nullable;
     message = "the journal has 1, 3 or 5 replicas: a majority of them must agree on each write",
     fieldPath = ".replicas")
 @ValidationRule(
-    value = "self.replicas == oldSelf.replicas",
-    message = "the number of journal replicas cannot be changed yet",
-    fieldPath = ".replicas")
-@ValidationRule(
     value = JournalSpec.VOLUME_RULE,
     message = JournalSpec.VOLUME_MESSAGE,
     fieldPath = ".volume.size",
@@ -37,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record JournalSpec(
     @Default("3")
-        @JsonPropertyDescription(
-            "Journal nodes: 1 (no fault tolerated), 3 or 5; cannot be changed.")
+        @JsonPropertyDescription("Journal nodes: 1 (no fault tolerated), 3 or 5. Can only grow.")
         int replicas,
     @Default("2")
         @Min(1)

@@ -20,17 +20,13 @@ import org.jspecify.annotations.Nullable;
     value = "self.replicas in [1, 3, 5]",
     message = "etcd has 1, 3 or 5 replicas",
     fieldPath = ".replicas")
-@ValidationRule(
-    value = "self.replicas == oldSelf.replicas",
-    message = "the number of etcd replicas cannot be changed yet",
-    fieldPath = ".replicas")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ManagedEtcdSpec(
     @Default(ManagedEtcdSpec.IMAGE)
         @JsonPropertyDescription(
             "Image of etcd 3.6, from another registry than that of `spec.image`.")
         String image,
-    @Default("3") @JsonPropertyDescription("Members: 1, 3 or 5; cannot be changed.") int replicas,
+    @Default("3") @JsonPropertyDescription("Members: 1, 3 or 5. Can only grow.") int replicas,
     @Default("{}") @JsonPropertyDescription("Volume of each member.") VolumeSpec volume,
     @JsonPropertyDescription("Requests and limits of each member.")
         @Nullable ResourceRequirements resources,

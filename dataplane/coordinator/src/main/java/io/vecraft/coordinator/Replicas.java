@@ -30,6 +30,9 @@ public final class Replicas {
   /** Replicas this close to the freshest share the eventual reads. */
   private static final long SIMILAR_MILLIS = 20;
 
+  private static final long SIMILAR_STAMPS = Stamp.of(SIMILAR_MILLIS, 0, 0);
+
+  private static final int CORES = Runtime.getRuntime().availableProcessors();
   private static final long FIRST_TURN_MILLIS = 50;
   private static final long LONGEST_TURN_MILLIS = 1_000;
   private static final long FIRST_DECISION_MILLIS = 200;
@@ -52,6 +55,14 @@ public final class Replicas {
   /** The storage nodes that are known now. */
   public List<? extends StorageNodeView> nodes() {
     return known.get();
+  }
+
+  /**
+   * Whether a thread may be interrupted in {@link #awaitAny}. In this process it may be applying
+   * records there, and the interrupt would close the files of the replica.
+   */
+  public boolean allowsInterrupts() {
+    return known.get().stream().noneMatch(StorageNodeView::isInProcess);
   }
 
   /** The replicas that serve a shard. */
@@ -96,11 +107,18 @@ public final class Replicas {
     return readers;
   }
 
-  /** One of those with the fewest reads under way, in turn; a current one if there is one. */
+  /**
+   * A current one if there is one. Of these it is the one in this process, until its reads
+   * outnumber the cores, and else one of those with the fewest reads under way, in turn.
+   */
   private Optional<ShardReader> least(List<ShardReader> candidates) {
     List<ShardReader> readers = preferCurrent(candidates);
     if (readers.size() <= 1) {
       return readers.stream().findFirst();
+    }
+    List<ShardReader> local = readers.stream().filter(reader -> !reader.isRemote()).toList();
+    if (local.size() == 1 && loads.of(local.getFirst()) <= CORES) {
+      return Optional.of(local.getFirst());
     }
     int first = Math.floorMod(turn.getAndIncrement(), readers.size());
     ShardReader least = readers.get(first);
@@ -166,7 +184,9 @@ public final class Replicas {
       Optional<ShardReader> next =
           alive.stream()
               .filter(r -> !hadTurn.contains(r))
-              .max(Comparator.comparingLong(ShardReader::frontier));
+              .max(
+                  Comparator.comparingLong(
+                      r -> r.frontier() + (r.isRemote() ? 0 : SIMILAR_STAMPS)));
       if (next.isEmpty()) {
         hadTurn.clear();
         turnMillis = Math.min(2 * turnMillis, LONGEST_TURN_MILLIS);

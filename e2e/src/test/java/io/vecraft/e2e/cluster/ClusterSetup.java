@@ -31,6 +31,7 @@ public final class ClusterSetup {
   private String heap = "192m";
   private int electionTimeoutMs = 1_000;
   private boolean namespaces;
+  private boolean compact;
   private List<Integer> qdrantPorts = List.of();
   private List<String> environment = List.of();
   private List<String> program = List.of();
@@ -43,6 +44,13 @@ public final class ClusterSetup {
 
   public ClusterSetup journals(int value) {
     journals = value;
+    return this;
+  }
+
+  /** Gives the journal nodes all roles, and a heap for these. */
+  public ClusterSetup compact(boolean value) {
+    compact = value;
+    heap = value ? "512m" : heap;
     return this;
   }
 
@@ -137,7 +145,8 @@ public final class ClusterSetup {
             electionTimeoutMs,
             namespaces,
             List.of(),
-            qdrantPorts);
+            qdrantPorts,
+            compact);
     var command = new ArrayList<String>();
     if (!environment.isEmpty()) {
       command.add("env");

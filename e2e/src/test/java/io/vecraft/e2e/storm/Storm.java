@@ -72,6 +72,20 @@ final class Storm {
           time);
     }
 
+    /** The same for processes that also have the heap of a journal node. */
+    Size inCompactCluster() {
+      Size size = inCluster();
+      return new Size(
+          records,
+          size.written,
+          size.queries,
+          dimension,
+          bodyBytes,
+          heap.equals("1g") ? heap : "512m",
+          connections,
+          time);
+    }
+
     static Size chosen() {
       return Boolean.getBoolean("vecraft.storm.full") || Integer.getInteger("vecraft.scale", 1) >= 8
           ? new Size(

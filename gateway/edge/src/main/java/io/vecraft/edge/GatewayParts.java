@@ -1,6 +1,7 @@
 package io.vecraft.edge;
 
 import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.erasure.Eraser;
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
  * @param store keeps sessions, tokens and the last uses of keys
  * @param eraser erasures
  * @param idleness of the server, which requests end
+ * @param admission of the requests of the process
  */
 public record GatewayParts(
     QueryProcessor query,
@@ -61,4 +63,5 @@ public record GatewayParts(
     AuditParts audit,
     Optional<MetaStore> store,
     Eraser eraser,
-    Idleness idleness) {}
+    Idleness idleness,
+    Admission admission) {}

@@ -186,7 +186,7 @@ public final class GatewayServer implements AutoCloseable {
     Limits limits = config.limits();
     var checks = new Checks(limits);
     var tokens = new SessionTokens(parts.clusterId(), parts.incarnation(), parts.ancestors());
-    var inFlight = new InFlight(limits, parts.idleness());
+    var inFlight = new InFlight(limits, parts.idleness(), parts.admission());
     QueryProcessor query = new MeasuredReads(parts.query(), parts.metrics());
     var texts =
         new TextEmbedder(

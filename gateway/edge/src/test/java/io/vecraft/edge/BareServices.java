@@ -1,6 +1,7 @@
 package io.vecraft.edge;
 
 import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Authenticator;
@@ -35,7 +36,9 @@ public final class BareServices {
     return new Services(
         new CallFactory(limits, keys, new RateLimiter(limits), tokens),
         new Traffic(
-            metrics, new InFlight(limits, Idleness.inCluster()), new RequestSpans(Tracing.none())),
+            metrics,
+            new InFlight(limits, Idleness.inCluster(), Admission.ofProcess()),
+            new RequestSpans(Tracing.none())),
         new Checks(limits),
         tokens,
         null,

@@ -6,6 +6,7 @@ import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import com.linecorp.armeria.common.HttpStatus;
 import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.admin.CollectionAdmin;
 import io.vecraft.coordinator.lineage.Lineage;
@@ -157,7 +158,8 @@ class NewKeysTest {
             new AuditParts(null, AuditSettings.READ_ONLY),
             Optional.empty(),
             null,
-            Idleness.inCluster()),
+            Idleness.inCluster(),
+            Admission.ofProcess()),
         List.of(),
         GrpcStart.AT_FIRST_CALL);
   }

@@ -14,6 +14,7 @@ import io.vecraft.proto.journal.ClusterRecord;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Keeps the replicas of shards where they are wanted, the shards in the partitions where they are
@@ -118,20 +119,42 @@ public final class Control implements AutoCloseable {
    * journal answers, and ends with an exception when it is interrupted meanwhile.
    */
   public static Control start(ControllerContext around, Settings settings) {
+    return closingOnFailure(parts -> {
+      ClusterRecord cluster = Attempts.cluster(around.registry());
+      JournalConnection journal =
+          parts.add(JournalConnection.open(cluster, around.channels(), settings.maxClockOffset()));
+      FollowedCatalog catalog = parts.add(FollowedCatalog.open(around.meta(), journal));
+      return assemble(around, settings, cluster, journal, catalog, parts);
+    });
+  }
+
+  /** The same in a process that has the journal and the catalog, which stay the caller's. */
+  public static Control start(
+      ControllerContext around,
+      Settings settings,
+      ClusterRecord cluster,
+      JournalConnection journal,
+      FollowedCatalog catalog) {
+    return closingOnFailure(parts -> assemble(around, settings, cluster, journal, catalog, parts));
+  }
+
+  private static Control closingOnFailure(Function<CloseStack, Control> assembly) {
     var parts = new CloseStack();
     try {
-      return assemble(around, settings, parts);
+      return assembly.apply(parts);
     } catch (RuntimeException | Error e) {
       parts.close();
       throw e;
     }
   }
 
-  private static Control assemble(ControllerContext around, Settings settings, CloseStack parts) {
-    ClusterRecord cluster = Attempts.cluster(around.registry());
-    JournalConnection journal =
-        parts.add(JournalConnection.open(cluster, around.channels(), settings.maxClockOffset()));
-    FollowedCatalog catalog = parts.add(FollowedCatalog.open(around.meta(), journal));
+  private static Control assemble(
+      ControllerContext around,
+      Settings settings,
+      ClusterRecord cluster,
+      JournalConnection journal,
+      FollowedCatalog catalog,
+      CloseStack parts) {
     var offsets =
         parts.add(ClockOffsets.follow(around.registry(), around.time(), settings.maxClockOffset()));
     var observer = parts.add(StorageObserver.follow(around, journal.clock(), settings.grace()));

@@ -226,7 +226,8 @@ final class JournalLoop implements AutoCloseable {
       long epoch)
       throws InterruptedException {
     Optional<JournalPlan.Change> journal =
-        JournalPlan.of(layout.shared(), registered, gone, leaving);
+        JournalPlan.of(layout.shared(), registered, gone, leaving)
+            .or(() -> JournalPlan.growth(layout.shared(), registered, found.present(), leaving));
     if (journal.isPresent()) {
       writer.setJournal(journal.get().next(), epoch);
       LOG.info("the journal's nodes change: {}", journal.get().reason());

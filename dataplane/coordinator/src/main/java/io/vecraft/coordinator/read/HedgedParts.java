@@ -20,14 +20,15 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The parts of one read on replicas in other processes, all at the same time.
+ * The parts of one read with replicas in other processes, all at the same time.
  *
  * <ol>
  *   <li>Every part is asked of the replica of the plan.
  *   <li>A replica that fails is replaced by another that has reached the stamp; where there is none
  *       just now, one is waited for.
  *   <li>A part that takes unusually long is asked of a second replica as well, if the budget
- *       allows; the first answer counts, and the other call is cancelled.
+ *       allows; the first answer counts, and the other call is cancelled, unless it works in this
+ *       process.
  *   <li>What has no answer at the deadline has failed.
  * </ol>
  *
@@ -75,7 +76,8 @@ final class HedgedParts<T> {
     final Target target;
     final long startedNanos = System.nanoTime();
     final Set<ShardReader> tried = new HashSet<>();
-    final List<Thread> calls = new ArrayList<>();
+    final List<Thread> interruptible = new ArrayList<>();
+    boolean wasCalled;
     Optional<Result<T>> result = Optional.empty();
     int underWay;
     long hedgeAtNanos;
@@ -114,7 +116,7 @@ final class HedgedParts<T> {
         }
       }
     } finally {
-      slots.forEach(slot -> slot.calls.forEach(Thread::interrupt));
+      slots.forEach(slot -> slot.interruptible.forEach(Thread::interrupt));
     }
     return slots.stream().map(slot -> slot.result.orElseGet(this::late)).toList();
   }
@@ -130,7 +132,7 @@ final class HedgedParts<T> {
 
   private void call(Slot<T> slot, ShardReader reader) {
     slot.tried.add(reader);
-    start(slot, () -> answer(slot, reader));
+    start(slot, reader.isRemote(), () -> answer(slot, reader));
   }
 
   private T answer(Slot<T> slot, ShardReader reader) {
@@ -145,12 +147,16 @@ final class HedgedParts<T> {
   /** Asks whichever replica has first reached the stamp. */
   private void callAny(Slot<T> slot) {
     Set<ShardReader> tried = Set.copyOf(slot.tried);
-    start(slot, () -> answer(slot, replicas.awaitAny(slot.target.id(), asOf, deadline, tried)));
+    start(
+        slot,
+        replicas.allowsInterrupts(),
+        () -> answer(slot, replicas.awaitAny(slot.target.id(), asOf, deadline, tried)));
   }
 
-  private void start(Slot<T> slot, Supplier<T> call) {
+  private void start(Slot<T> slot, boolean allowsInterrupt, Supplier<T> call) {
     slot.underWay++;
-    boolean first = slot.calls.isEmpty();
+    boolean first = !slot.wasCalled;
+    slot.wasCalled = true;
     Runnable run =
         () -> {
           try {
@@ -161,7 +167,10 @@ final class HedgedParts<T> {
         };
     // The context of this thread: its caller's going away ends the calls.
     Runnable traced = io.opentelemetry.context.Context.current().wrap(run);
-    slot.calls.add(Threads.start("shard-part", Context.current().wrap(traced)));
+    Thread thread = Threads.start("shard-part", Context.current().wrap(traced));
+    if (allowsInterrupt) {
+      slot.interruptible.add(thread);
+    }
   }
 
   /** The next end of a call; empty at the deadline, or when it is time to look for slow parts. */
@@ -229,7 +238,7 @@ final class HedgedParts<T> {
 
   private static <T> boolean settle(Slot<T> slot, Result<T> result) {
     slot.result = Optional.of(result);
-    slot.calls.forEach(Thread::interrupt);
+    slot.interruptible.forEach(Thread::interrupt);
     return true;
   }
 

@@ -125,7 +125,8 @@ final class ShardFanOut {
     for (Target target : targets) {
       try {
         deadline.check("reading the shards");
-        results.add(new Result<>(Optional.of(here(plan, target, part)), Optional.empty()));
+        results.add(
+            new Result<>(Optional.of(here(plan, target, deadline, part)), Optional.empty()));
       } catch (VecraftException e) {
         results.add(new Result<>(Optional.empty(), Optional.of(e)));
         if (needsAll) {
@@ -137,7 +138,8 @@ final class ShardFanOut {
   }
 
   /** A part of a shard in this process. */
-  private <T> T here(ReadPlan plan, Target target, BiFunction<Target, ShardReader, T> part) {
+  private <T> T here(
+      ReadPlan plan, Target target, Deadline deadline, BiFunction<Target, ShardReader, T> part) {
     try {
       return counted(target, target.reader(), part);
     } catch (VecraftException e) {
@@ -147,7 +149,7 @@ final class ShardFanOut {
       for (ShardReader other : replicas.of(target.id())) {
         if (other != target.reader() && other.frontier() >= plan.asOf()) {
           try {
-            return counted(target, other, part);
+            return counted(target, other.within(deadline), part);
           } catch (VecraftException again) {
             continue;
           }

@@ -21,7 +21,10 @@ import java.util.concurrent.FutureTask;
 final class ShardWaits {
   private final List<FutureTask<Target>> waits;
 
-  private ShardWaits(List<FutureTask<Target>> waits) {
+  private final boolean interrupts;
+
+  private ShardWaits(List<FutureTask<Target>> waits, boolean interrupts) {
+    this.interrupts = interrupts;
     this.waits = waits;
   }
 
@@ -32,7 +35,7 @@ final class ShardWaits {
           new FutureTask<>(() -> new Target(shard, replicas.awaitAny(shard, stamp, deadline))));
     }
     waits.stream().skip(1).forEach(ShardWaits::start);
-    return new ShardWaits(waits);
+    return new ShardWaits(waits, replicas.allowsInterrupts());
   }
 
   private static void start(FutureTask<Target> wait) {
@@ -45,9 +48,9 @@ final class ShardWaits {
     return this;
   }
 
-  /** Ends those that still wait. */
+  /** Ends those that still wait, or lets them end by themselves where that is safer. */
   void cancel() {
-    waits.forEach(wait -> wait.cancel(true));
+    waits.forEach(wait -> wait.cancel(interrupts));
   }
 
   /**

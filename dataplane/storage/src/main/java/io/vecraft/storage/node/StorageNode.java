@@ -236,6 +236,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   }
 
   @Override
+  public boolean isInProcess() {
+    return true;
+  }
+
+  @Override
   public List<ShardReader> readers() {
     return List.copyOf(registry.serving());
   }

@@ -15,6 +15,11 @@ public interface StorageNodeView {
   /** Name of the node. */
   String name();
 
+  /** Whether its replicas work on the caller's thread, which then must never be interrupted. */
+  default boolean isInProcess() {
+    return false;
+  }
+
   /** The pool that the node is in. */
   default String pool() {
     return NodePool.SHARED;

@@ -34,10 +34,16 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
 
   /** A service for the node. */
   public GrpcStorageService(StorageNodeView node, StorageRpcSettings settings) {
+    this(node, settings, Admission.ofProcess());
+  }
+
+  /** The same in a process whose other roles admit requests too. */
+  public GrpcStorageService(
+      StorageNodeView node, StorageRpcSettings settings, Admission admission) {
     this.settings = settings;
     this.states = new NodeStates(node, startId());
     this.pins = new PinLeases(settings.pinLease().toNanos());
-    this.calls = new StorageCallHandler(node, settings, states, pins);
+    this.calls = new StorageCallHandler(node, settings, states, pins, admission);
     this.teller = new BackgroundLoop("storage-watch", this::pause, this::tell).startOnPlatform();
   }
 
@@ -67,10 +73,6 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
   /** Calls that are being answered, watches aside. */
   public int inFlight() {
     return calls.inFlight();
-  }
-
-  public Admission admission() {
-    return calls.admission();
   }
 
   /** Processes that watch. */

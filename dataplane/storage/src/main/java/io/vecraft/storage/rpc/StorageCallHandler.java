@@ -82,21 +82,22 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
   private final StorageNodeView node;
   private final StorageRpcSettings settings;
   private final RpcServerCalls calls;
-  private final Admission admission = Admission.ofProcess();
+  private final Admission admission;
   private final NodeStates states;
   private final PinLeases pins;
 
   StorageCallHandler(
-      StorageNodeView node, StorageRpcSettings settings, NodeStates states, PinLeases pins) {
+      StorageNodeView node,
+      StorageRpcSettings settings,
+      NodeStates states,
+      PinLeases pins,
+      Admission admission) {
+    this.admission = admission;
     this.node = node;
     this.settings = settings;
     this.calls = new RpcServerCalls(settings.longest(), settings.callsMax());
     this.states = states;
     this.pins = pins;
-  }
-
-  Admission admission() {
-    return admission;
   }
 
   int inFlight() {

@@ -18,7 +18,7 @@ final class TrainingCluster {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final ClusterShape SHAPE =
-      new ClusterShape(1, 1, 1, 1, 1, 1, 300, 1, 0, "", 1_000, false, List.of(), List.of());
+      new ClusterShape(1, 1, 1, 1, 1, 1, 300, 1, 0, "", 1_000, false, List.of(), List.of(), false);
 
   private static final Map<String, String> ENVIRONMENT =
       Map.of("VECRAFT_DRAIN_MS", "0", "VECRAFT_WARM_UP_S", "0");

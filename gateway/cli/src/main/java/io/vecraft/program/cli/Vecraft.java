@@ -31,6 +31,7 @@ import io.vecraft.program.cli.serve.GatewayCommand;
 import io.vecraft.program.cli.serve.JournalServeCommand;
 import io.vecraft.program.cli.serve.LimitOptions;
 import io.vecraft.program.cli.serve.QueryCommand;
+import io.vecraft.program.cli.serve.ServeCommand;
 import io.vecraft.program.cli.serve.StandaloneCommand;
 import io.vecraft.program.cli.serve.StorageCommand;
 import io.vecraft.program.cli.undo.UndoCommand;
@@ -76,6 +77,7 @@ public final class Vecraft implements Runnable {
           QuickstartCommand.class,
           StandaloneCommand.class,
           FolderCommand.class,
+          ServeCommand.class,
           GatewayCommand.class,
           QueryCommand.class,
           StorageCommand.class,
@@ -215,6 +217,8 @@ public final class Vecraft implements Runnable {
     CommandLine line = new CommandLine(new Vecraft());
     commands.forEach(line::addSubcommand);
     specOf(line, "standalone").ifPresent(LimitOptions::addAll);
+    specOf(line, "serve")
+        .ifPresent(serve -> LimitOptions.add(serve, List.of(Limit.values()), ServeCommand.LIMITS));
     specOf(line, "gateway")
         .ifPresent(gateway -> LimitOptions.add(gateway, List.of(Limit.values()), List.of()));
     specOf(line, "journal")

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /** Names, addresses and commands of the processes of a local cluster. */
 final class ClusterLayout {
@@ -40,6 +41,13 @@ final class ClusterLayout {
   LocalCluster.Saved saved() {
     addEtcd();
     addJournals();
+    if (!shape.compact()) {
+      addOtherRoles();
+    }
+    return new LocalCluster.Saved(shape, subnet, List.copyOf(processes), List.copyOf(endpoints));
+  }
+
+  private void addOtherRoles() {
     for (int n = 1; n <= shape.storages(); n++) {
       addNode("storage", n, List.of("--data", data("storage-" + n)));
     }
@@ -50,16 +58,16 @@ final class ClusterLayout {
       addGateway(n);
     }
     for (int n = 1; n <= shape.controls(); n++) {
-      addNode(
-          "control",
-          n,
-          List.of(
-              "--replicas",
-              Integer.toString(shape.replicas()),
-              "--grace-s",
-              Integer.toString(shape.graceSeconds())));
+      addNode("control", n, controlOptions());
     }
-    return new LocalCluster.Saved(shape, subnet, List.copyOf(processes), List.copyOf(endpoints));
+  }
+
+  private List<String> controlOptions() {
+    return List.of(
+        "--replicas",
+        Integer.toString(shape.replicas()),
+        "--grace-s",
+        Integer.toString(shape.graceSeconds()));
   }
 
   /**
@@ -86,12 +94,14 @@ final class ClusterLayout {
         case "--listen" -> command.set(i + 1, listen);
         case "--ops" -> command.set(i + 1, ops);
         case "--raft" -> command.set(i + 1, like.host() + ":" + FreePorts.next());
+        case "--port" -> command.set(i + 1, Integer.toString(FreePorts.next()));
         case "--data" ->
             command.set(i + 1, Path.of(command.get(i + 1)).resolveSibling(name).toString());
         default -> {}
       }
     }
-    if (like.role().equals("journal") && !command.contains("--raft")) {
+    command.removeIf(option -> option.startsWith("--qdrant-port="));
+    if (like.has("journal") && !command.contains("--raft")) {
       command.addAll(List.of("--raft", like.host() + ":" + FreePorts.next()));
     }
     command.addAll(more);
@@ -134,17 +144,19 @@ final class ClusterLayout {
     record Addresses(String host, int internal, int raft) {}
     var addresses = new ArrayList<Addresses>();
     var members = new StringJoiner(",");
+    String role = shape.compact() ? LocalProcess.COMPACT : "journal";
     for (int n = 1; n <= shape.journals(); n++) {
       String host = shape.namespaces() ? network.address(n) : "127.0.0.1";
       var one = new Addresses(host, port(INTERNAL_PORT), port(RAFT_PORT));
       addresses.add(one);
-      members.add("journal-%d=%s:%d/%s:%d".formatted(n, host, one.internal, host, one.raft));
+      members.add("%s-%d=%s:%d/%s:%d".formatted(role, n, host, one.internal, host, one.raft));
     }
     for (int n = 1; n <= shape.journals(); n++) {
       Addresses own = addresses.get(n - 1);
-      String name = "journal-" + n;
+      String name = role + "-" + n;
       int ops = port(OPS_PORT);
-      var arguments = new ArrayList<>(List.of("journal", "serve"));
+      var arguments =
+          new ArrayList<>(shape.compact() ? List.of("serve") : List.of("journal", "serve"));
       arguments.addAll(common(name, own.host, own.internal, ops));
       arguments.addAll(
           List.of(
@@ -158,7 +170,16 @@ final class ClusterLayout {
               Integer.toString(shape.electionTimeoutMs()),
               "--max-append-bytes",
               Integer.toString(APPEND_BYTES)));
-      add(name, "journal", own.host, ready(own.host, ops), running(arguments));
+      if (shape.compact()) {
+        arguments.addAll(gatewayOptions(n, own.host));
+        arguments.addAll(controlOptions());
+        arguments.add(
+            "--join="
+                + addresses.stream()
+                    .map(one -> one.host + ":" + one.internal)
+                    .collect(Collectors.joining(",")));
+      }
+      add(name, role, own.host, ready(own.host, ops), running(arguments));
     }
   }
 
@@ -175,10 +196,16 @@ final class ClusterLayout {
   private void addGateway(int n) {
     String name = "gateway-" + n;
     String host = nextHost();
-    int open = shape.firstPort() == 0 ? port(PUBLIC_PORT) : shape.firstPort() + n - 1;
-    var arguments = new ArrayList<>(List.of("gateway", "--host", host));
-    arguments.addAll(List.of("--port", Integer.toString(open)));
+    var arguments = new ArrayList<>(List.of("gateway"));
+    arguments.addAll(gatewayOptions(n, host));
     arguments.addAll(common(name, host, port(INTERNAL_PORT), 0));
+    add(name, "gateway", host, endpoints.getLast() + "/readyz", running(arguments));
+  }
+
+  /** Notes the endpoint of the gateway too. */
+  private List<String> gatewayOptions(int n, String host) {
+    int open = shape.firstPort() == 0 ? port(PUBLIC_PORT) : shape.firstPort() + n - 1;
+    var arguments = new ArrayList<>(List.of("--host", host, "--port", Integer.toString(open)));
     if (shape.namespaces()) {
       arguments.addAll(
           List.of("--admin-key-file", directory.resolve(LocalCluster.ADMIN_KEY).toString()));
@@ -187,9 +214,8 @@ final class ClusterLayout {
     if (n == 1) {
       shape.qdrantPorts().forEach(port -> arguments.add("--qdrant-port=" + port));
     }
-    String endpoint = "http://" + host + ":" + open;
-    endpoints.add(endpoint);
-    add(name, "gateway", host, endpoint + "/readyz", running(arguments));
+    endpoints.add("http://" + host + ":" + open);
+    return arguments;
   }
 
   private List<String> common(String name, String host, int internal, int ops) {

@@ -23,6 +23,7 @@ import java.util.List;
  * @param namespaces whether each process gets a network of its own, which can be cut; needs root
  * @param models what the gateways get as {@code --model}
  * @param qdrantPorts on which the first gateway serves Qdrant's API
+ * @param compact whether the journal nodes have all roles, and there are no other processes
  */
 public record ClusterShape(
     int journals,
@@ -40,7 +41,8 @@ public record ClusterShape(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<String> models,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<Integer> qdrantPorts) {
+        List<Integer> qdrantPorts,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean compact) {
   private static final int MAX = 9;
 
   public ClusterShape {

@@ -18,7 +18,7 @@ final class CompilerChoice {
   static void addTo(
       Map<String, String> environment, LocalProcess process, List<LocalProcess> all, int cores) {
     // Only the optimizing compiler turns the comparison of vectors into SIMD instructions.
-    if (all.size() > PROCESSES_PER_CORE_MAX * cores && !process.role().equals("storage")) {
+    if (all.size() > PROCESSES_PER_CORE_MAX * cores && !process.has("storage")) {
       environment.merge(OPTIONS, FIRST_COMPILER_ONLY, (ofUser, ours) -> ours + " " + ofUser);
     }
   }

@@ -171,6 +171,11 @@ public final class LocalCluster {
     return add("journal", pool.equals(NodePool.SHARED) ? List.of() : List.of("--pool", pool));
   }
 
+  /** Whether each process has all roles. */
+  public boolean isCompact() {
+    return saved.shape().compact();
+  }
+
   private String add(String role, List<String> more) throws IOException {
     if (saved.shape().namespaces()) {
       throw new IllegalArgumentException(
@@ -178,7 +183,7 @@ public final class LocalCluster {
     }
     LocalProcess like =
         saved.processes().stream()
-            .filter(p -> p.role().equals(role))
+            .filter(p -> p.has(role))
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException("there is no " + role + " node"));
     LocalProcess added = ClusterLayout.another(like, saved.processes(), more);
@@ -231,7 +236,7 @@ public final class LocalCluster {
    */
   public void keepArchiveOf(Map<String, String> environment) throws IOException {
     // After a failed start, etcd may run without any journal node.
-    if (saved.processes().stream().filter(p -> p.role().equals("journal")).noneMatch(this::runs)) {
+    if (saved.processes().stream().filter(p -> p.has("journal")).noneMatch(this::runs)) {
       new ArchiveVariables(directory).keep(environment);
     }
   }
@@ -359,9 +364,10 @@ public final class LocalCluster {
     endTogether(withRoles("gateway", "control"));
     var lastWrites = new LastWrites();
     endTogether(withRoles("query", "storage"));
-    boolean archived = lastWrites.awaitArchived(withRoles("journal"));
+    List<LocalProcess> journals = withRoles("journal", LocalProcess.COMPACT);
+    boolean archived = lastWrites.awaitArchived(journals);
     // A journal node hands its partitions to the others when it stops.
-    for (LocalProcess journal : withRoles("journal").reversed()) {
+    for (LocalProcess journal : journals.reversed()) {
       endTogether(List.of(journal));
     }
     endTogether(saved.processes());

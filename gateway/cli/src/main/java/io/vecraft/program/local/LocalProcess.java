@@ -9,7 +9,7 @@ import java.util.Optional;
  * One process of a local cluster.
  *
  * @param name unique in the cluster
- * @param role {@code etcd} or a role of the program
+ * @param role {@code etcd}, a role of the program, or {@value #COMPACT} for all of these
  * @param command what is run
  * @param log where its output goes
  * @param health URL that answers 200 when it is ready
@@ -28,6 +28,13 @@ public record LocalProcess(
     long startMillis) {
   /** Starts of one process are told within the kernel's clock tick, and a start takes a moment. */
   private static final long SAME_START_MS = 2_000;
+
+  static final String COMPACT = "node";
+
+  /** Whether it has a role, alone or among others. */
+  public boolean has(String wanted) {
+    return role.equals(wanted) || (role.equals(COMPACT) && !wanted.equals("etcd"));
+  }
 
   /** The same, started. */
   LocalProcess started(ProcessHandle handle) {

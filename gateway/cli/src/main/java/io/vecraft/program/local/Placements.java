@@ -18,7 +18,7 @@ public final class Placements {
   /** What the leading control process tells; empty when none does. */
   public static Optional<JsonNode> ask(LocalCluster cluster) {
     return cluster.processes().stream()
-        .filter(p -> p.role().equals("control") && p.handle().isPresent())
+        .filter(p -> p.has("control") && p.handle().isPresent())
         .flatMap(p -> ask(p).stream())
         .filter(told -> told.path("leads").asBoolean())
         .findFirst();

@@ -23,7 +23,8 @@ class LocalClusterTest {
   @Test
   void aProcessThatStartsLaterGetsTheArchiveOfTheLastUp() throws IOException {
     var shape =
-        new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
+        new ClusterShape(
+            1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(), false);
     LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"))
         .keepArchiveOf(
             Map.of("VECRAFT_ARCHIVE", "/a", "VECRAFT_ARCHIVE_INTERVAL_S", "2", "OTHER_KEY", "k"));
@@ -36,7 +37,8 @@ class LocalClusterTest {
   @Test
   void onlyGatewaysGetTheModelsAndAClusterWithoutAnyKeepsItsFormerFile() throws IOException {
     var with =
-        new ClusterShape(1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of("a/b"), List.of());
+        new ClusterShape(
+            1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of("a/b"), List.of(), false);
     LocalCluster.create(directory, with, PRINTS_ITS_VARIABLES, Path.of("etcd"));
     assertThat(LocalCluster.find(directory).orElseThrow().processes())
         .filteredOn(process -> process.command().contains("--model=a/b"))
@@ -44,7 +46,8 @@ class LocalClusterTest {
         .containsExactly("gateway", "gateway");
 
     var without =
-        new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
+        new ClusterShape(
+            1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(), false);
     LocalCluster.create(directory, without, PRINTS_ITS_VARIABLES, Path.of("etcd"));
     assertThat(directory.resolve("cluster.json"))
         .content()
@@ -55,7 +58,8 @@ class LocalClusterTest {
   @Test
   void onlyTheFirstGatewayServesQdrantsApi() throws IOException {
     var shape =
-        new ClusterShape(1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(7333));
+        new ClusterShape(
+            1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(7333), false);
     LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"));
     LocalCluster found = LocalCluster.find(directory).orElseThrow();
     assertThat(found.qdrantPorts()).containsExactly(7333);
@@ -76,7 +80,8 @@ class LocalClusterTest {
   @Test
   void onFewCoresOnlyStorageNodesHaveTheOptimizingCompiler() throws IOException {
     var shape =
-        new ClusterShape(3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
+        new ClusterShape(
+            3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(), false);
     var cluster = LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"));
 
     assertThat(options(cluster, "journal-1", 2)).isEqualTo("-XX:TieredStopAtLevel=1 -Dmine");
@@ -101,7 +106,8 @@ class LocalClusterTest {
         while :; do sleep 0.05; done
         """;
     var shape =
-        new ClusterShape(1, 2, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
+        new ClusterShape(
+            1, 2, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(), false);
     List<String> program = List.of("sh", "-c", script, directory.toString());
     var cluster = LocalCluster.create(directory, shape, program, Path.of("etcd"));
     try {

@@ -19,10 +19,11 @@ public final class InFlight {
   private final Idleness idleness;
   private final long bodyBytesMax;
   private final long stallSeconds;
-  private final Admission admission = Admission.ofProcess();
+  private final Admission admission;
   private final LongAdder stalls = new LongAdder();
 
-  public InFlight(Limits limits, Idleness idleness) {
+  public InFlight(Limits limits, Idleness idleness, Admission admission) {
+    this.admission = admission;
     this.idleness = idleness;
     long most = limits.get(Limit.IN_FLIGHT_REQUESTS);
     requests = gate(limits, Limit.IN_FLIGHT_REQUESTS);

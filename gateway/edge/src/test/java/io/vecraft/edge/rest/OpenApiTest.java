@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vecraft.common.Idleness;
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.body.ApiDocument;
@@ -65,7 +66,7 @@ class OpenApiTest {
             null,
             new Traffic(
                 metrics,
-                new InFlight(limits, Idleness.inCluster()),
+                new InFlight(limits, Idleness.inCluster(), Admission.ofProcess()),
                 new RequestSpans(Tracing.none())),
             new Checks(limits),
             null,

@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.logging.RequestLog;
 import com.linecorp.armeria.server.Server;
 import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.Endpoint;
@@ -52,7 +53,8 @@ class OverdueRequestTest {
   private final CountDownLatch stalls = new CountDownLatch(1);
   private final CountDownLatch release = new CountDownLatch(1);
   private final Limits limits = Limits.defaults().with(Limit.IN_FLIGHT_REQUESTS, 1);
-  private final InFlight inFlight = new InFlight(limits, Idleness.inCluster());
+  private final InFlight inFlight =
+      new InFlight(limits, Idleness.inCluster(), Admission.ofProcess());
   private final Metrics metrics = new Metrics();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpClient client = HttpClient.newHttpClient();

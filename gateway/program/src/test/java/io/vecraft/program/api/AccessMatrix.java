@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Endpoint;
@@ -153,7 +154,9 @@ final class AccessMatrix {
     return new Services(
         null,
         new Traffic(
-            metrics, new InFlight(limits, Idleness.inCluster()), new RequestSpans(Tracing.none())),
+            metrics,
+            new InFlight(limits, Idleness.inCluster(), Admission.ofProcess()),
+            new RequestSpans(Tracing.none())),
         new Checks(limits),
         null,
         null,

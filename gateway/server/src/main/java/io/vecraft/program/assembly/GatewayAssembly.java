@@ -1,6 +1,7 @@
 package io.vecraft.program.assembly;
 
 import io.vecraft.common.Idleness;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.console.ConsoleFace;
 import io.vecraft.coordinator.ClusterAccess;
@@ -55,6 +56,7 @@ import org.slf4j.LoggerFactory;
  * @param store keeps sessions, tokens and the last uses of keys
  * @param places that erasures clean, besides the storage nodes
  * @param idleness decides when background work may rest
+ * @param admission of the requests of the process
  */
 public record GatewayAssembly(
     ClusterAccess cluster,
@@ -67,7 +69,8 @@ public record GatewayAssembly(
     List<Health.Check> readiness,
     MetaStore store,
     List<ErasurePlace> places,
-    Idleness idleness) {
+    Idleness idleness,
+    Admission admission) {
   /** The warning of a database that was meant to be closed. */
   public static final String OPEN =
       "this database has keys or identities, but keys are not required: a call without a key has all"
@@ -264,7 +267,8 @@ public record GatewayAssembly(
         new AuditParts(new AuditPartition(cluster, collections.levels()), audit),
         tokens,
         eraser(),
-        idleness);
+        idleness,
+        admission);
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

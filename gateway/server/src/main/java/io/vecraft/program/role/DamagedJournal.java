@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +54,7 @@ final class DamagedJournal {
    *
    * @throws VecraftException the damage, when something was set aside before and is still there
    */
-  void setAside(NodeSettings settings, VecraftException damage) {
+  void setAside(Supplier<Node> opener, VecraftException damage) {
     if (Files.exists(aside)) {
       LOG.error("{} exists: inspect and remove the data that was quarantined before", aside);
       throw damage;
@@ -62,10 +63,8 @@ final class DamagedJournal {
         "this node's data is damaged; it is quarantined once the others have shown that they are"
             + " whole: {}",
         damage.reason());
-    try (Node node = Node.open("journal", settings);
-        JournalConnection others =
-            JournalConnection.open(
-                node.awaitCluster(), node.channels(), node.settings().maxClockOffset())) {
+    try (Node node = opener.get()) {
+      JournalConnection others = node.cluster().journal();
       Attempts.until("a majority of the other journal nodes", () -> whole(others));
     }
     try {

@@ -49,6 +49,10 @@ final class InternalCallers {
 
   private InternalCallers() {}
 
+  static Set<String> services() {
+    return BY_SERVICE.keySet();
+  }
+
   /** The roles that may call a service, by its full name. */
   static Set<ProcessRole> of(String service) {
     return Optional.ofNullable(BY_SERVICE.get(service))

@@ -7,7 +7,9 @@ import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.client.GrpcJournalApi;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A metadata store that has lost its content, seen by a journal node without data. To that node the
@@ -22,22 +24,30 @@ final class LostMetadata {
   /**
    * Returns at once when there is a record, or when no other member serves the journal. Else waits
    * until the record has been written again.
+   *
+   * @param further where the members may be that have joined since the cluster was made
    */
-  static void awaitRecord(Node node, JournalMembers members) {
+  static void awaitRecord(Node node, JournalMembers members, List<HostAndPort> further) {
+    List<HostAndPort> others =
+        Stream.concat(members.others(node.settings().name()).stream(), further.stream())
+            .distinct()
+            .toList();
     boolean go =
         Attempts.until(
-            ReplicaSetup.METADATA, () -> Attempts.once(() -> isKnownOrNew(node, members)));
+            ReplicaSetup.METADATA, () -> Attempts.once(() -> isKnownOrNew(node, others)));
     if (!go) {
       Attempts.until(
           "the cluster's record: the metadata store has lost it, and a controller or a restarted"
               + " journal node writes it again",
-          () -> Attempts.once(() -> isKnownOrNew(node, members)).filter(known -> known));
+          () -> Attempts.once(() -> isKnownOrNew(node, others)).filter(known -> known));
     }
+    // A channel to a node that does not exist would try to connect for ever.
+    node.channels().retain(Set.of());
   }
 
-  private static boolean isKnownOrNew(Node node, JournalMembers members) {
+  private static boolean isKnownOrNew(Node node, List<HostAndPort> others) {
     return node.registry().cluster().isPresent()
-        || !anyServes(node, members.others(node.settings().name()))
+        || !anyServes(node, others)
         // It may have been written while the others were asked.
         || node.registry().cluster().isPresent();
   }

@@ -3,13 +3,17 @@ package io.vecraft.program.role;
 import io.grpc.BindableService;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.Release;
+import io.vecraft.common.load.Admission;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.common.rpc.InternalTls;
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.control.ControllerContext;
+import io.vecraft.common.tls.ProcessRole;
+import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.admin.Health;
+import io.vecraft.edge.metrics.LoadMetrics;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.store.ClusterRegistry;
@@ -21,27 +25,32 @@ import io.vecraft.program.assembly.Telemetry;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the processes of all roles have: the metadata store, channels to the others, the internal
- * port, health and metrics, and the registration.
+ * A process of a cluster, with any set of {@link Roles}. They share the metadata store, channels to
+ * the others, the internal port, health and metrics, the memory for requests, and a {@link
+ * ClusterClient}.
  *
- * <p>Closing it first runs what must precede that, then makes it not ready and withdraws its
- * registration, so that no process finds it any more; then its parts end, each letting what it has
- * begun come to an end; health and metrics are told until the last.
+ * <p>Closing it first runs what must precede that, and makes it not ready. Then the roles end in
+ * the opposite order to their start: each withdraws its registration, so that no process finds it
+ * any more, and lets what it has begun come to an end. Health and metrics are told until the last.
  */
-final class Node implements AutoCloseable {
+public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   /** How long a registration outlives its process. */
   private static final Duration LEASE = Duration.ofSeconds(10);
 
-  private final String role;
+  private final Roles roles;
   private final NodeSettings settings;
   private final Tracing tracing;
   private final CloseStack ops = new CloseStack();
@@ -54,14 +63,26 @@ final class Node implements AutoCloseable {
   private final Metrics metrics = new Metrics();
   private final MachineTime time;
   private final long startedMillis = System.currentTimeMillis();
-  private volatile boolean closing;
-  private volatile Optional<Health> health = Optional.empty();
+  private final Map<String, Supplier<String>> pages = new ConcurrentHashMap<>();
+  private final Readiness readiness;
+  private final Admission admission;
+  private final ClusterClient cluster;
 
-  /** A node that uses this store instead of the one in its settings, and closes it. */
-  Node(String role, NodeSettings settings, MetaStore meta) {
-    this.role = role;
+  // Of the thread that starts the roles.
+  private Optional<InternalServer> server = Optional.empty();
+  private Optional<GatewayServer> gateway = Optional.empty();
+  private boolean servesOps;
+
+  /** A node whose roles have not started. It uses this store, and closes it. */
+  Node(Roles roles, NodeSettings settings, MetaStore meta) {
+    this.roles = roles;
     this.settings = settings;
-    this.tracing = parts.add(Telemetry.ofEnvironment(role, settings.name())).tracing();
+    this.tracing =
+        parts
+            .add(
+                Telemetry.ofEnvironment(
+                    roles.areSeveral() ? "serve" : roles.all().getFirst().text(), settings.name()))
+            .tracing();
     this.time = settings.time();
     metrics.gauge(
         "vecraft_machine_time_seconds",
@@ -71,11 +92,77 @@ final class Node implements AutoCloseable {
     this.registry = new ClusterRegistry(meta);
     this.tls = settings.tls().map(files -> parts.add(InternalTls.load(files)));
     this.channels = parts.add(new InternalChannels(tls, tracing));
+    this.readiness = new Readiness(roles.all());
+    this.admission =
+        sharesHeapWithJournal() ? SharedLimits.ofProcess().admission() : Admission.ofProcess();
+    this.cluster = new ClusterClient(this, roles.storage().map(StorageRole.Settings::name));
   }
 
-  /** What a process of the role needs. */
-  static Node open(String role, NodeSettings settings) {
-    return new Node(role, settings, EtcdMetaStore.open(settings.etcd()));
+  /** Starts a process; returns once its last role has started. */
+  public static Node start(NodeSettings settings, Roles roles) {
+    return start(settings, roles, () -> EtcdMetaStore.open(settings.etcd()));
+  }
+
+  static Node start(NodeSettings settings, Roles roles, Supplier<MetaStore> stores) {
+    Supplier<Node> opener =
+        () -> {
+          var node = new Node(roles, settings, stores.get());
+          // A probe would otherwise end a process whose first role waits for the others.
+          return roles.areSeveral() ? node.assembled(Node::serveOps) : node;
+        };
+    return roles
+        .journal()
+        .map(journal -> JournalRole.start(opener, journal))
+        .orElseGet(opener)
+        .assembled(Node::startOtherRoles);
+  }
+
+  /** Runs a step of the start, and closes the node if that fails. */
+  Node assembled(Consumer<Node> step) {
+    try {
+      step.accept(this);
+      return this;
+    } catch (RuntimeException | Error e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void startOtherRoles() {
+    roles.control().ifPresent(control -> ControlRole.start(this, control));
+    roles.storage().ifPresent(storage -> StorageRole.start(this, storage));
+    Optional<QueryProcessor> query = roles.query().map(limits -> QueryRole.start(this, limits));
+    gateway = roles.gateway().map(edge -> GatewayRole.start(this, edge, query));
+    // A gateway registers them itself.
+    if (gateway.isEmpty() && (roles.storage().isPresent() || query.isPresent())) {
+      LoadMetrics.register(metrics, admission);
+    }
+  }
+
+  /** Its gateway, if it has that role. */
+  public Optional<GatewayServer> gateway() {
+    return gateway;
+  }
+
+  /** Where the others find its internal services. */
+  public HostAndPort address() {
+    return settings.advertise(server().port());
+  }
+
+  Roles roles() {
+    return roles;
+  }
+
+  boolean sharesHeapWithJournal() {
+    return roles.journal().isPresent() && roles.areSeveral();
+  }
+
+  ClusterClient cluster() {
+    return cluster;
+  }
+
+  Admission admission() {
+    return admission;
   }
 
   NodeSettings settings() {
@@ -117,49 +204,76 @@ final class Node implements AutoCloseable {
     leaving.add(action);
   }
 
-  /** Opens the internal port. */
-  InternalServer serve(List<BindableService> services) {
-    return add(
-        InternalServer.start(
-            settings.listen(), tls, settings.plaintext(), tracing, InternalCallers::of, services));
+  /** The internal port, which is opened by the first call. */
+  InternalServer server() {
+    return server.orElseGet(() -> open(List.of()));
   }
 
-  /** Serves health and metrics, where that is wanted. A further call replaces only the checks. */
-  void serveOps(List<Health.Check> readiness, OpsServer.Page... pages) {
-    var all = new ArrayList<>(readiness);
-    all.add(staying());
-    boolean isFirst = health.isEmpty();
-    health = Optional.of(new Health(all));
-    settings
-        .ops()
-        .filter(_ -> isFirst)
-        .ifPresent(listen -> {
-          OpsServer server =
-              ops.add(OpsServer.start(listen, () -> health.orElseThrow(), metrics, List.of(pages)));
-          LOG.info("health and metrics at {}", listen.withPort(server.port()));
-        });
-  }
-
-  /** A process that is to end takes nothing new. */
-  Health.Check staying() {
-    return new Health.Check(
-        "process", () -> closing ? Optional.of("the process is ending") : Optional.empty());
-  }
-
-  /** Tells the others of this process until the node is closed. */
-  void register(HostAndPort address) {
-    register(address, NodeRegistration.newBuilder());
+  private InternalServer open(List<BindableService> services) {
+    InternalServer opened =
+        add(
+            InternalServer.start(
+                settings.listen(),
+                tls,
+                settings.plaintext(),
+                tracing,
+                InternalCallers::of,
+                services));
+    opened.expect(InternalCallers.services());
+    server = Optional.of(opened);
+    channels.keepInProcess(address(), opened);
+    return opened;
   }
 
   /**
-   * The same, with what else there is to tell.
+   * Serves until the parts that were added before are closed.
+   *
+   * @param inFlight counts the calls that must end before that
+   */
+  void serve(List<BindableService> services, IntSupplier inFlight) {
+    if (server.isEmpty()) {
+      open(services);
+      return;
+    }
+    InternalServer shared = server.get();
+    services.forEach(shared::add);
+    add(() -> shared.withdraw(services, inFlight));
+  }
+
+  /** Sets the checks of a role, and serves health and metrics where that is wanted. */
+  void report(ProcessRole role, List<Health.Check> checks, Health.Check... ofDamage) {
+    readiness.set(role, checks, List.of(ofDamage));
+    serveOps();
+  }
+
+  /** Serves JSON beside health and metrics. */
+  void servePage(String path, Supplier<String> json) {
+    pages.put(path, json);
+  }
+
+  private void serveOps() {
+    if (!servesOps && settings.ops().isPresent()) {
+      servesOps = true;
+      HostAndPort listen = settings.ops().get();
+      OpsServer opened = ops.add(OpsServer.start(listen, readiness, metrics, pages));
+      LOG.info("health and metrics at {}", listen.withPort(opened.port()));
+    }
+  }
+
+  /** Tells the others of a role of this process until the node is closed. */
+  void register(ProcessRole role, HostAndPort address) {
+    register(role, address, NodeRegistration.newBuilder());
+  }
+
+  /**
+   * The same, with what else there is to tell, such as another name than that of the process.
    *
    * @return takes the registration back earlier, when closed; idempotent
    */
-  AutoCloseable register(HostAndPort address, NodeRegistration.Builder more) {
+  AutoCloseable register(ProcessRole role, HostAndPort address, NodeRegistration.Builder more) {
     NodeRegistration fixed =
-        more.setRole(role)
-            .setName(settings.name())
+        more.setRole(role.text())
+            .setName(more.getName().isEmpty() ? settings.name() : more.getName())
             .setAddress(address.toString())
             .setVersion(Release.VERSION)
             .setFeatureLevel(FeatureLevels.SUPPORTED)
@@ -175,15 +289,11 @@ final class Node implements AutoCloseable {
     return Attempts.cluster(registry);
   }
 
-  /** What control needs of it. */
-  ControllerContext surroundings() {
-    return new ControllerContext(settings.name(), meta, channels, time, Optional.empty());
-  }
-
+  /** Leaves the cluster, lets calls end, and makes everything durable. Idempotent. */
   @Override
   public void close() {
     leaving.close();
-    closing = true;
+    readiness.end();
     parts.close();
     ops.close();
   }

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The archiver of a journal node, if an archive is configured. */
 final class NodeArchive {
@@ -41,7 +40,7 @@ final class NodeArchive {
 
   /** Fences the journal, which must not have been served yet, and begins to ask the archive. */
   static Optional<ClaimedArchive> claim(
-      Node node, JournalProcess.Settings settings, JournalServer journal) {
+      Node node, JournalRole.Settings settings, JournalServer journal) {
     var directory = new DataDirectory(settings.directory(), false, journal.identity());
     return settings
         .archive()
@@ -60,25 +59,20 @@ final class NodeArchive {
         });
   }
 
-  /**
-   * Starts it, and returns the archive.
-   *
-   * @param connection opens a connection to the whole journal, for marks
-   */
+  /** Starts it, and returns the archive. */
   static ArchiveApi start(
       Node node,
-      JournalProcess.Settings settings,
+      JournalRole.Settings settings,
       JournalServer journal,
       Optional<ClaimedArchive> claimed,
-      Origin origin,
-      Supplier<JournalConnection> connection) {
+      Origin origin) {
     if (claimed.isEmpty()) {
       return new NoArchive(
           "the cluster has no archive: start its journal nodes with --archive PLACE, on Kubernetes"
               + " set spec.archive");
     }
     ArchiveSettings archive = settings.archive().orElseThrow();
-    JournalConnection all = connection.get();
+    JournalConnection all = node.cluster().journal();
     ClaimedArchive opener = claimed.get();
     opener.register(node.metrics());
     boolean isShared = settings.pool().equals(NodePool.SHARED);
@@ -128,7 +122,7 @@ final class NodeArchive {
 
   /** Connects to the storage nodes, which a journal node does not need otherwise. */
   private static ShardStates shards(Node node) {
-    StorageNodes nodes = StorageNodes.follow(node);
+    var nodes = new StorageNodes(node, Optional.empty());
     return new PinnedShards(nodes::now).closing(nodes);
   }
 }

@@ -15,12 +15,15 @@ import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.metrics.Metrics;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Health and metrics of a process that has no public interface: {@code /healthz} answers while the
- * process lives, {@code /readyz} says what keeps it from its work, {@code /metrics} is for
+ * Health and metrics of a process of a cluster: {@code /healthz} answers while the process lives,
+ * {@code /readyz} says what keeps it or one {@code ?role=} from its work, {@code /metrics} is for
  * Prometheus. It tells nothing that needs a key.
  */
 final class OpsServer implements AutoCloseable {
@@ -34,11 +37,14 @@ final class OpsServer implements AutoCloseable {
     this.server = server;
   }
 
-  /** Something more that a process tells, as JSON. */
-  record Page(String path, Supplier<String> json) {}
-
+  /**
+   * @param pages what more the process tells as JSON, by path; they may be added later
+   */
   static OpsServer start(
-      HostAndPort listen, Supplier<Health> health, Metrics metrics, List<Page> pages) {
+      HostAndPort listen,
+      Readiness readiness,
+      Metrics metrics,
+      Map<String, Supplier<String>> pages) {
     var builder =
         Server.builder()
             .port(listen.toSocketAddress(), SessionProtocol.HTTP)
@@ -50,24 +56,39 @@ final class OpsServer implements AutoCloseable {
                 "/readyz",
                 (context, request) ->
                     HttpResponse.of(
-                        () -> ready(health.get().failures()), context.blockingTaskExecutor()))
+                        () -> ready(readiness, context.queryParam("role")),
+                        context.blockingTaskExecutor()))
             .service(
                 "/metrics",
                 (context, request) -> {
                   String accept = request.headers().get(HttpHeaderNames.ACCEPT, "");
                   return HttpResponse.of(
                       () -> metrics(metrics, accept), context.blockingTaskExecutor());
-                });
-    for (Page page : pages) {
-      builder.service(
-          page.path(),
-          (context, request) ->
-              HttpResponse.of(HttpStatus.OK, MediaType.JSON_UTF_8, page.json().get()));
-    }
+                })
+            .serviceUnder(
+                "/",
+                (context, request) ->
+                    Optional.ofNullable(pages.get(context.path()))
+                        .map(page ->
+                            HttpResponse.of(HttpStatus.OK, MediaType.JSON_UTF_8, page.get()))
+                        .orElseGet(() -> HttpResponse.of(HttpStatus.NOT_FOUND)));
     ServerThreads.addTo(builder, THREADS);
     Server server = builder.build();
     server.start().join();
     return new OpsServer(server);
+  }
+
+  private static HttpResponse ready(Readiness readiness, @Nullable String role) {
+    return role == null
+        ? ready(readiness.ofProcess())
+        : readiness
+            .ofRole(role)
+            .map(OpsServer::ready)
+            .orElseGet(() ->
+                HttpResponse.of(
+                    HttpStatus.NOT_FOUND,
+                    MediaType.PLAIN_TEXT_UTF_8,
+                    "the process does not have this role\n"));
   }
 
   private static HttpResponse ready(List<Health.Failure> failures) {

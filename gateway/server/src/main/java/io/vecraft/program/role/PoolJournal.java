@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
+import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.JournalLayout;
 import io.vecraft.journal.catalog.NodePool;
@@ -34,9 +35,8 @@ import java.util.Optional;
 final class PoolJournal {
   private PoolJournal() {}
 
-  /** Makes its parts; returns where the others find it. */
-  static HostAndPort assemble(Node node, JournalProcess.Settings settings) {
-    ClusterRecord cluster = node.awaitCluster();
+  static void assemble(Node node, JournalRole.Settings settings) {
+    ClusterRecord cluster = node.cluster().record();
     Path directory = settings.directory();
     String id = ReplicaSetup.id(node, directory, ClusterIdentity.read(directory));
     if (JournalLayout.of(cluster).shared().getMembersList().stream()
@@ -57,12 +57,10 @@ final class PoolJournal {
                 List.of(),
                 ReplicaSetup.identity(cluster))
             .joining();
-    JournalConnection shared =
-        node.add(
-            JournalConnection.open(cluster, node.channels(), node.settings().maxClockOffset()));
+    JournalConnection shared = node.cluster().journal();
     // Closed after the journal, which hands over what it leads first.
-    InternalServer server = node.serve(List.of());
-    JournalConfig config = FixedDedup.apply(settings.journal(partitions), node.meta(), false);
+    InternalServer server = node.server();
+    JournalConfig config = FixedDedup.apply(settings.journal(node, partitions), node.meta(), false);
     JournalServer journal = node.add(JournalServer.openReplica(config, replica, shared.clock()));
     var maker = node.add(new PartitionMaker(journal, id, false, List.of()));
     node.add(JournalGroups.follow(shared.journal(), maker));
@@ -72,10 +70,11 @@ final class PoolJournal {
     // Without its registration, writes would not reach it until another node leads.
     node.beforeLeaving(journal::handOver);
     ProcessMetrics.journalNode(node.metrics(), journal, shared.clock());
-    node.serveOps(List.of(ReplicaSetup.led(journal), ReplicaSetup.caughtUp(journal)));
-    HostAndPort address = node.settings().advertise(server.port());
+    node.report(
+        ProcessRole.JOURNAL, List.of(ReplicaSetup.led(journal), ReplicaSetup.caughtUp(journal)));
     node.register(
-        address,
+        ProcessRole.JOURNAL,
+        node.address(),
         NodeRegistration.newBuilder()
             .setReplica(id)
             .setRaftAddress(raft.toString())
@@ -83,13 +82,7 @@ final class PoolJournal {
     // It never leads SYSTEM, and so is not asked for the archive.
     ArchiveApi unused =
         NodeArchive.start(
-            node,
-            settings,
-            journal,
-            claimed,
-            new NodeArchive.Origin(cluster, _ -> {}),
-            () -> shared);
+            node, settings, journal, claimed, new NodeArchive.Origin(cluster, _ -> {}));
     server.add(new GrpcJournalCleaning(node.add(journal.cleaner())));
-    return address;
   }
 }

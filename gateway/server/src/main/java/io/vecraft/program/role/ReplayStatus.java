@@ -44,6 +44,7 @@ final class ReplayStatus implements AutoCloseable {
   private final StampClock clock;
   private final Duration warmUp;
   private final Supplier<List<StorageNodeView>> others;
+  private final boolean skipsDamaged;
   private final Deadline othersHeard = Deadline.afterMillis(HEARING_MS);
   private final BackgroundLoop loop;
   private volatile Optional<StorageWarming> warming = Optional.empty();
@@ -55,7 +56,9 @@ final class ReplayStatus implements AutoCloseable {
       StorageNode storage,
       StampClock clock,
       Duration warmUp,
-      Supplier<List<StorageNodeView>> others) {
+      Supplier<List<StorageNodeView>> others,
+      boolean skipsDamaged) {
+    this.skipsDamaged = skipsDamaged;
     this.warmUp = warmUp;
     this.others = others;
     this.mayWarm = warmUp.isPositive();
@@ -64,13 +67,17 @@ final class ReplayStatus implements AutoCloseable {
     this.loop = new BackgroundLoop("replay-status", LOOK_EVERY, this::look);
   }
 
+  /**
+   * @param skipsDamaged whether a damaged replica need not catch up, since other roles are waiting
+   */
   static ReplayStatus start(
       StorageNode storage,
       StampClock clock,
       Duration warmUp,
-      Supplier<List<StorageNodeView>> others) {
+      Supplier<List<StorageNodeView>> others,
+      boolean skipsDamaged) {
     storage.catchUpTo(Long.MAX_VALUE);
-    var status = new ReplayStatus(storage, clock, warmUp, others);
+    var status = new ReplayStatus(storage, clock, warmUp, others, skipsDamaged);
     status.loop.wake();
     status.loop.start();
     return status;
@@ -132,6 +139,7 @@ final class ReplayStatus implements AutoCloseable {
     long count =
         storage.replicas().stream()
             .filter(replica -> serves(catalog, replica) && replica.frontier() < goal)
+            .filter(replica -> !skipsDamaged || replica.stats().damage().isEmpty())
             .count();
     return count == 0
         ? Optional.empty()

@@ -86,7 +86,7 @@ final class ReplicaSetup {
    */
   static ReplicaConfig config(
       NodeSettings common,
-      JournalProcess.Settings settings,
+      JournalRole.Settings settings,
       RaftMember self,
       List<RaftMember> members,
       ClusterIdentity cluster) {

@@ -2,6 +2,7 @@ package io.vecraft.program.role;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.format.Claim.Writer;
@@ -47,7 +48,7 @@ final class RestoredCluster {
    * @throws VecraftException {@code conflict} if the node was interrupted in a restore, and would
    *     now be part of an empty cluster
    */
-  static Optional<Chosen> chosen(Node node, JournalProcess.Settings settings) {
+  static Optional<Chosen> chosen(Node node, JournalRole.Settings settings) {
     boolean interrupted = UnfinishedRestore.exists(settings.directory());
     if (settings.restore().isEmpty() && !interrupted) {
       return Optional.empty();
@@ -63,7 +64,8 @@ final class RestoredCluster {
       try (UnfinishedRestore mark = UnfinishedRestore.begin(settings.directory())) {
         DatabaseRestore restore = DatabaseRestore.of(past.get());
         RestorePoint point =
-            restore.chosen(settings.journal(restore.made()), !isInOwnArchive(restore, settings));
+            restore.chosen(
+                settings.journal(node, restore.made()), !isInOwnArchive(restore, settings));
         mark.keep();
         return Optional.of(new Chosen(restore.newIdentity(), point));
       }
@@ -78,7 +80,7 @@ final class RestoredCluster {
     return Optional.empty();
   }
 
-  private static boolean isInOwnArchive(DatabaseRestore restore, JournalProcess.Settings settings) {
+  private static boolean isInOwnArchive(DatabaseRestore restore, JournalRole.Settings settings) {
     try {
       return settings
           .archive()
@@ -93,7 +95,8 @@ final class RestoredCluster {
 
   /** A probe would otherwise end a restore that takes long. */
   private static void report(Node node, String progress) {
-    node.serveOps(List.of(new Health.Check("restore", () -> Optional.of(progress))));
+    node.report(
+        ProcessRole.JOURNAL, List.of(new Health.Check("restore", () -> Optional.of(progress))));
   }
 
   /** The cluster's clock begins above this. */
@@ -105,7 +108,7 @@ final class RestoredCluster {
   static void write(
       Node node,
       ClusterRecord cluster,
-      JournalProcess.Settings settings,
+      JournalRole.Settings settings,
       JournalConfig config,
       ReplicaConfig replica) {
     if (!cluster.hasRestored()) {

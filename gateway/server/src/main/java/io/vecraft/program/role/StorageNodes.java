@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,37 +26,37 @@ final class StorageNodes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageNodes.class);
 
   private final Node node;
-  private final boolean storage;
+  private final Optional<String> own;
   private final AutoCloseable mirror;
   private final Map<String, Known> known = new HashMap<>(); // guarded by this
+  private Optional<StorageNodeView> local = Optional.empty(); // guarded by this
+  private volatile List<StorageNodeView> others = List.of();
   private volatile List<StorageNodeView> views = List.of();
 
   private record Place(HostAndPort address, String pool) {}
 
   private record Known(Place place, RemoteStorageNode view) {}
 
-  private StorageNodes(Node node, boolean storage) {
+  /**
+   * @param own the name of a node that is not to be called, because it is given to {@link #add}
+   */
+  StorageNodes(Node node, Optional<String> own) {
     this.node = node;
-    this.storage = storage;
+    this.own = own;
     this.mirror = node.registry().follow("storage", this::registered);
   }
 
-  static StorageNodes follow(Node node) {
-    return new StorageNodes(node, false);
-  }
-
-  /** All but this process, which is a storage node itself. */
-  static StorageNodes others(Node node) {
-    return new StorageNodes(node, true);
+  /** Lists the node of this process. */
+  synchronized void add(StorageNodeView inProcess) {
+    local = Optional.of(inProcess);
+    publish();
   }
 
   private synchronized void registered(List<NodeRegistration> nodes) {
     var names = new HashMap<String, Place>();
     nodes.forEach(
         n -> names.put(n.getName(), new Place(HostAndPort.of(n.getAddress()), NodePool.of(n))));
-    if (storage) {
-      names.remove(node.settings().name());
-    }
+    own.ifPresent(names::remove);
     names.forEach((name, place) -> {
       Known before = known.get(name);
       if (before == null || !before.place().equals(place)) {
@@ -84,9 +86,17 @@ final class StorageNodes implements AutoCloseable {
           }
           return gone;
         });
-    var now = new ArrayList<StorageNodeView>();
-    known.values().forEach(k -> now.add(k.view()));
-    views = List.copyOf(now);
+    publish();
+  }
+
+  private synchronized void publish() {
+    others = known.values().stream().<StorageNodeView>map(Known::view).toList();
+    views = Stream.concat(local.stream(), others.stream()).toList();
+  }
+
+  /** Those in other processes. */
+  List<StorageNodeView> others() {
+    return others;
   }
 
   /** Those known now. */

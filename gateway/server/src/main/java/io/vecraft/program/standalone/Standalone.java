@@ -4,6 +4,7 @@ import io.vecraft.common.CloseStack;
 import io.vecraft.common.Idleness;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.load.Admission;
 import io.vecraft.control.LocalSplits;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
@@ -164,7 +165,8 @@ public final class Standalone implements AutoCloseable {
             readiness(journal),
             served.store(),
             served.places(nodes),
-            idleness);
+            idleness,
+            Admission.ofProcess());
     preloaded.join();
     var telemetry =
         opened.add(traced ? Telemetry.ofEnvironment("standalone", "standalone") : Telemetry.NONE);

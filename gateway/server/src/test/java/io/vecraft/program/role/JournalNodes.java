@@ -34,6 +34,7 @@ final class JournalNodes implements AutoCloseable {
   private final Map<String, Ports> ports = new LinkedHashMap<>();
   private final Map<String, Node> running = new LinkedHashMap<>();
 
+  private List<HostAndPort> join = List.of();
   private Optional<ArchiveSettings> archive = Optional.empty();
 
   private record Ports(HostAndPort internal, HostAndPort raft) {}
@@ -65,6 +66,11 @@ final class JournalNodes implements AutoCloseable {
     archive = Optional.of(place);
   }
 
+  /** Lets the nodes that start from now on ask to join, as these may. */
+  void join(List<String> names) {
+    join = names.stream().map(this::address).toList();
+  }
+
   HostAndPort address(String name) {
     return ports(name).internal;
   }
@@ -91,10 +97,11 @@ final class JournalNodes implements AutoCloseable {
             CLOCK_OFFSET,
             archive.map(_ -> directory.resolve("clock")));
     var settings =
-        new JournalProcess.Settings(
+        new JournalRole.Settings(
             Files.createDirectories(directory.resolve(name)),
             pool,
             Optional.of(members),
+            join,
             Optional.of(ports(name).raft),
             DATA_PARTITIONS,
             Duration.ofMillis(500),
@@ -106,18 +113,7 @@ final class JournalNodes implements AutoCloseable {
             Duration.ofHours(1),
             archive.map(place -> new Past(place, "latest", Optional.empty())),
             archive.isPresent());
-    var node = new Node("journal", common, store(_ -> {}));
-    try {
-      if (pool.equals(NodePool.SHARED)) {
-        JournalProcess.assemble(node, settings);
-      } else {
-        PoolJournal.assemble(node, settings);
-      }
-    } catch (RuntimeException e) {
-      node.close();
-      throw e;
-    }
-    running.put(name, node);
+    running.put(name, Node.start(common, Roles.NONE.with(settings), () -> store(_ -> {})));
   }
 
   void stop(String name) {

@@ -76,6 +76,27 @@ class KilledControllerTest {
     assertThat(steps).contains("record");
   }
 
+  @Test
+  void oneMemberGrowsToThree() throws Exception {
+    grow(List.of("j1"), List.of("j2", "j3"), _ -> false);
+    assertThat(steps).filteredOn(step -> step.startsWith("SET_JOURNAL_GROUP")).hasSize(1);
+    assertThat(steps)
+        .map(step -> step.split(" ")[0])
+        .containsSubsequence("SET_JOURNAL_GROUP", "seal", "install", "replace");
+  }
+
+  @Test
+  @Tag("last_tier")
+  void allProcessesStartBeforeEachStepOfAGrowth() throws Exception {
+    grow(List.of("j1"), List.of("j2", "j3"), _ -> true);
+  }
+
+  @Test
+  @Tag("last_tier")
+  void threeMembersGrowToFive() throws Exception {
+    grow(THREE, List.of("j4", "j5"), _ -> false);
+  }
+
   /** A controller that followed SYSTEM there would never learn of the former members. */
   @Test
   void aSpareRefusesATail() throws Exception {
@@ -197,6 +218,25 @@ class KilledControllerTest {
     if (nodes.running().contains(leaving)) {
       nodes.stop(leaving);
     }
+    connection.close();
+    connect();
+    assertThat(system(Operation.newBuilder().setSetNodeLeaving(leave))).isGreaterThan(before);
+  }
+
+  private void grow(List<String> founders, List<String> further, Predicate<String> restartBefore)
+      throws Exception {
+    start(founders);
+    var leave = SetNodeLeaving.newBuilder().setNode("nobody").setLeaving(true);
+    long before = system(Operation.newBuilder().setSetNodeLeaving(leave));
+    nodes.join(further);
+    for (String name : further) {
+      nodes.start(name);
+    }
+    Set<String> all = Set.copyOf(nodes.running());
+    killControllersUntil(
+        () -> areTheReplicas(all) && registry.cluster().orElseThrow().getClockEpoch() == 2,
+        restartBefore);
+    nodes.stop(founders.getFirst());
     connection.close();
     connect();
     assertThat(system(Operation.newBuilder().setSetNodeLeaving(leave))).isGreaterThan(before);

@@ -89,7 +89,7 @@ class StorageWarmingTest {
     Duration budget = otherStays ? Duration.ofMillis(1) : HOUR;
     try (var status =
         ReplayStatus.start(
-            node, CLOCK, budget, () -> Uninterruptibles.takeUninterruptibly(others))) {
+            node, CLOCK, budget, () -> Uninterruptibles.takeUninterruptibly(others), false)) {
       others.add(other);
       until(() -> status.check().problem().get().equals(Optional.of("the node is warming up")));
       assertThat(node.readers()).noneMatch(ShardReader::isCurrent);

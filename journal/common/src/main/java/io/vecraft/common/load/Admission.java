@@ -83,11 +83,17 @@ public final class Admission {
   }
 
   public static Admission ofProcess() {
+    return ofProcess(Long.MAX_VALUE);
+  }
+
+  /** The same with at most so many bytes for requests. */
+  public static Admission ofProcess(long bytesMax) {
     Runtime runtime = Runtime.getRuntime();
     long heap = runtime.maxMemory();
     long shared = Math.max(heap - BASE_BYTES, heap / 2) / 100 * HEAP_PERCENT;
     return new Admission(
-        new RequestMemory(shared, Admission::heapHasRoom), runtime.availableProcessors());
+        new RequestMemory(Math.min(shared, bytesMax), Admission::heapHasRoom),
+        runtime.availableProcessors());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.vecraft.common.BackgroundLoop;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -51,6 +53,7 @@ public final class InternalChannels implements AutoCloseable {
   private final List<ClientInterceptor> interceptors;
   private final ExecutorService calls = Threads.executor("internal-answer");
   private final ConcurrentHashMap<HostAndPort, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final List<ManagedChannel> former = new CopyOnWriteArrayList<>();
   private final BackgroundLoop reconnecting =
       new BackgroundLoop("internal-channels", RECONNECT_INTERVAL, this::reconnect);
 
@@ -83,6 +86,24 @@ public final class InternalChannels implements AutoCloseable {
   /** The channel to an address that all share. */
   public Channel to(HostAndPort address) {
     return channels.computeIfAbsent(address, this::open);
+  }
+
+  /**
+   * Sends the calls of an address to a server of this process, without a connection. They still run
+   * on its threads, so an interrupt of a caller closes no file of a service.
+   */
+  public void keepInProcess(HostAndPort address, InternalServer server) {
+    ManagedChannel before =
+        channels.put(
+            address,
+            InProcessChannelBuilder.forName(server.inProcessName())
+                .intercept(interceptors)
+                .executor(calls)
+                .build());
+    // Whoever has the former channel keeps using it.
+    if (before != null) {
+      former.add(before);
+    }
   }
 
   private ManagedChannel open(HostAndPort address) {
@@ -118,6 +139,7 @@ public final class InternalChannels implements AutoCloseable {
   public void close() {
     reconnecting.interrupt(Duration.ZERO);
     channels.values().forEach(ManagedChannel::shutdownNow);
+    former.forEach(ManagedChannel::shutdownNow);
     try {
       for (ManagedChannel channel : channels.values()) {
         channel.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS);

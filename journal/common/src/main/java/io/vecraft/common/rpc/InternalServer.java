@@ -4,8 +4,9 @@ import io.grpc.BindableService;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.util.MutableHandlerRegistry;
+import io.vecraft.common.Deadline;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,26 +34,38 @@ public final class InternalServer implements AutoCloseable {
   private static final long PING_MS = 10_000;
   private static final long PING_TIMEOUT_MS = 5_000;
   private static final long DRAIN_MS = 5_000;
+  private static final long DRAIN_POLL_MS = 10;
   private static final int CALLS_PER_CONNECTION = 10_000;
   private static final Set<ProcessRole> ANY_ROLE = Set.of(ProcessRole.values());
 
   private final Server server;
-  private final MutableHandlerRegistry services;
+  private final String inProcessName = InProcessServerBuilder.generateName();
+  private final Server inProcess;
+  private final Services services;
   private final ExecutorService calls;
   private final RoleCheck roles;
   private final OpenStreams streams;
 
   private InternalServer(
       Server server,
-      MutableHandlerRegistry services,
+      Services services,
       ExecutorService calls,
       RoleCheck roles,
-      OpenStreams streams) {
+      OpenStreams streams,
+      Tracing tracing)
+      throws IOException {
     this.server = server;
     this.services = services;
     this.calls = calls;
     this.roles = roles;
     this.streams = streams;
+    var builder =
+        InProcessServerBuilder.forName(inProcessName)
+            .executor(calls)
+            .intercept(streams)
+            .fallbackHandlerRegistry(services);
+    tracing.server().forEach(builder::intercept);
+    this.inProcess = builder.build().start();
   }
 
   /** Opens the port, to other machines with TLS alone; every role may call the services. */
@@ -86,9 +100,9 @@ public final class InternalServer implements AutoCloseable {
     ServerCredentials credentials =
         tls.map(InternalTls::server).orElseGet(InsecureServerCredentials::create);
     ExecutorService calls = Threads.executor("internal-call");
-    var registry = new MutableHandlerRegistry();
+    var registry = new Services();
     var roles = new RoleCheck(callers);
-    services.forEach(service -> registry.addService(roles.methods(service)));
+    services.forEach(service -> registry.add(roles.methods(service)));
     var streams = new OpenStreams();
     var builder =
         NettyServerBuilder.forAddress(listen.toSocketAddress(), credentials)
@@ -107,7 +121,7 @@ public final class InternalServer implements AutoCloseable {
     tracing.server().forEach(builder::intercept);
     try {
       return new InternalServer(
-          Listening.open(() -> builder.build().start()), registry, calls, roles, streams);
+          Listening.open(() -> builder.build().start()), registry, calls, roles, streams, tracing);
     } catch (IOException e) {
       calls.shutdownNow();
       throw new VecraftException(
@@ -117,7 +131,27 @@ public final class InternalServer implements AutoCloseable {
 
   /** Serves one more service from now on. */
   public void add(BindableService service) {
-    services.addService(roles.methods(service));
+    services.add(roles.methods(service));
+  }
+
+  /** Lets calls of these services fail as unavailable while they are not served. */
+  public void expect(Set<String> names) {
+    services.expect(names);
+  }
+
+  /** Serves these no more, and gives their calls a while to finish. */
+  public void withdraw(List<BindableService> ending, IntSupplier inFlight)
+      throws InterruptedException {
+    ending.forEach(
+        service -> services.remove(service.bindService().getServiceDescriptor().getName()));
+    Deadline end = Deadline.afterMillis(DRAIN_MS);
+    while (inFlight.getAsInt() > 0 && !end.passed()) {
+      Thread.sleep(DRAIN_POLL_MS);
+    }
+  }
+
+  String inProcessName() {
+    return inProcessName;
   }
 
   /** The port it listens on. */
@@ -129,18 +163,24 @@ public final class InternalServer implements AutoCloseable {
   @Override
   public void close() {
     server.shutdown();
+    inProcess.shutdown();
     streams.endAll();
+    finish(server);
+    finish(inProcess);
+    calls.shutdown();
+  }
+
+  private static void finish(Server ending) {
     try {
-      if (!server.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
-        server.shutdownNow();
-        if (!server.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
+      if (!ending.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
+        ending.shutdownNow();
+        if (!ending.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
           LOG.warn("internal calls are still running");
         }
       }
     } catch (InterruptedException e) {
-      server.shutdownNow();
+      ending.shutdownNow();
       Thread.currentThread().interrupt();
     }
-    calls.shutdown();
   }
 }

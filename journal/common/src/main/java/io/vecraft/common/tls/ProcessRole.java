@@ -14,9 +14,14 @@ public enum ProcessRole {
 
   private static final String PREFIX = "vecraft:role:";
 
+  /** The name in options, registrations and certificates. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
   /** The URI that names the role in a certificate, such as {@code vecraft:role:storage}. */
   public String uri() {
-    return PREFIX + name().toLowerCase(Locale.ROOT);
+    return PREFIX + text();
   }
 
   static boolean isRole(String uri) {

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,6 +38,21 @@ public final class AdmittedPods {
         .filter(one -> role.filter(name -> name.equals(one.getName())).isPresent())
         .findFirst()
         .or(() -> all.stream().findFirst());
+  }
+
+  private static Optional<Container> container(StatefulSet set) {
+    return Optional.ofNullable(set.getSpec().getTemplate())
+        .flatMap(template -> container(template.getMetadata(), template.getSpec()));
+  }
+
+  /** The arguments of that container in the template of a set. */
+  public static List<String> arguments(StatefulSet set) {
+    return container(set).map(Container::getArgs).orElse(List.of());
+  }
+
+  /** Its requests and limits. */
+  public static Optional<ResourceRequirements> resources(StatefulSet set) {
+    return container(set).map(Container::getResources);
   }
 
   /** The status of that container. */

@@ -42,6 +42,12 @@ public final class Labels {
   /** Annotation of sets whose Pods refuse certificates without a role. */
   public static final String ROLES_REQUIRED = "vecraft.io/certificate-roles-required";
 
+  /** Label of the Pods that have the role gateway, in a cluster that was created compact. */
+  public static final String GATEWAY = "vecraft.io/gateway";
+
+  /** Annotation of the journal's set until its further nodes have their replicas. */
+  public static final String GROWING = "vecraft.io/growing";
+
   private Labels() {}
 
   /** Labels of all objects and Pods of a cluster, in a deterministic order. */

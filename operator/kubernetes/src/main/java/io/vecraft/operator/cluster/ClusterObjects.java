@@ -1,26 +1,18 @@
 package io.vecraft.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
-import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ControlHost;
-import io.vecraft.crd.cluster.ControlSpec;
-import io.vecraft.crd.cluster.DataNodesSpec;
-import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
-import io.vecraft.crd.cluster.GatewaySpec;
-import io.vecraft.crd.cluster.PodSettings;
 import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
-import io.vecraft.crd.cluster.VolumeSpec;
 import io.vecraft.operator.apply.Labels;
-import io.vecraft.operator.cluster.access.AuditArguments;
 import io.vecraft.operator.cluster.access.IssuerFiles;
 import io.vecraft.operator.cluster.etcd.EtcdObjects;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
@@ -28,11 +20,11 @@ import io.vecraft.operator.cluster.journal.JournalArchive;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
-import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.cluster.layout.OperatorPods;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Pool;
 import io.vecraft.operator.cluster.layout.Ports;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.cluster.pods.Monitoring;
 import io.vecraft.operator.cluster.pods.Networks;
 import io.vecraft.operator.cluster.pods.PodParts;
@@ -40,31 +32,26 @@ import io.vecraft.operator.cluster.pods.Workloads;
 import io.vecraft.operator.cluster.storage.StorageHeap;
 import io.vecraft.operator.cluster.storage.StoragePlan;
 import io.vecraft.operator.cluster.storage.StorageSet;
-import io.vecraft.operator.engine.EmbeddingKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that run a cluster, as a pure function of its resource; {@code ClusterSecrets} has
  * the Secrets.
  */
 final class ClusterObjects {
-  private static final int JOURNAL_HEAP = 55;
+
   private static final int QUERY_HEAP = 65;
   private static final int GATEWAY_HEAP = 60;
   private static final int CONTROL_HEAP = 50;
-  private static final String KEY = "/etc/vecraft/key";
-  private static final String HTTPS = "/etc/vecraft/https";
 
   private final ClusterNames names;
   private final ClusterSpec spec;
+  private final Shape shape;
+  private final RoleOptions roles;
   private final JournalPools pools;
   private final List<StorageSet.Planned> storage;
   private final List<PodGroup> storageParts;
@@ -74,13 +61,16 @@ final class ClusterObjects {
   private ClusterObjects(
       ClusterNames names,
       ClusterSpec spec,
+      Shape shape,
       JournalPools pools,
       List<StorageSet.Planned> storage,
-      List<Pool> left,
+      List<PodGroup> left,
       EtcdTemplate etcd,
       Optional<OperatorPods> operator) {
     this.names = names;
     this.spec = spec;
+    this.shape = shape;
+    this.roles = new RoleOptions(names, spec);
     this.pools = pools;
     this.storage = storage;
     this.storageParts =
@@ -103,24 +93,35 @@ final class ClusterObjects {
   static List<HasMetadata> of(
       VecraftCluster resource,
       String domain,
+      Shape shape,
       JournalPools pools,
       List<StorageSet.Planned> storage,
-      List<Pool> left,
+      List<PodGroup> left,
       EtcdTemplate etcd,
       Optional<OperatorPods> operator) {
     var objects =
         new ClusterObjects(
             ClusterNames.of(resource, domain),
             resource.getSpec(),
+            shape,
             pools,
             storage,
             left,
             etcd,
             operator);
+    var journal =
+        new JournalObjects(
+            objects.names,
+            objects.spec,
+            shape,
+            etcd,
+            objects.journals(),
+            objects.clients(),
+            operator);
     return Stream.of(
             objects.etcd(),
-            objects.journal(),
-            pools.wanted().stream().flatMap(objects::pool),
+            journal.shared(),
+            pools.wanted().stream().flatMap(journal::pool),
             storage.stream().flatMap(objects::storage),
             objects.query(),
             objects.gateway(),
@@ -139,105 +140,9 @@ final class ClusterObjects {
 
   private Stream<HasMetadata> etcd() {
     var managed = spec.etcd().managed();
-    return managed == null ? Stream.empty() : EtcdObjects.of(names, spec, managed, etcd, clients());
-  }
-
-  private Stream<HasMetadata> journal() {
-    var journal = spec.journal();
-    return journal(
-        Component.JOURNAL,
-        List.of(
-            "--members=" + members(),
-            // As many as wanted are added once it runs: Pods are the same however many there are.
-            "--data-partitions=1"),
-        journal.replicas(),
-        set -> set,
-        journal.volume(),
-        journal.resources(),
-        journal.pods());
-  }
-
-  /** The data nodes, or dedicated journal nodes of a partition. */
-  private Stream<HasMetadata> pool(JournalPools.Wanted wanted) {
-    JournalPool part = wanted.part();
-    return journal(
-        part,
-        List.of(
-            "--pool=" + part.name(),
-            "--raft=$(POD_NAME)." + names.dns(names.of(part)) + ":" + Ports.REPLICATION,
-            // If there are more nodes than replicas, replicas are spread.
-            "--zone=$(NODE_NAME)"),
-        wanted.nodes(),
-        // A data node may get a replica just as it is found empty, so its volume outlives it.
-        set ->
-            part.equals(JournalPool.DATA)
-                ? leaving(set, wanted.size())
-                : Workloads.withVolumesOfNodes(set),
-        wanted.spec().volume(),
-        wanted.spec().resources(),
-        wanted.spec().pods());
-  }
-
-  private Stream<HasMetadata> journal(
-      PodGroup part,
-      List<String> arguments,
-      int replicas,
-      UnaryOperator<StatefulSet> how,
-      VolumeSpec volume,
-      @Nullable ResourceRequirements resources,
-      @Nullable PodSettings settings) {
-    String self = "$(POD_NAME)." + names.dns(names.of(part));
-    JournalArchive all = JournalArchive.of(spec);
-    JournalArchive archive = part == Component.JOURNAL ? all : all.withoutRestore();
-    // Any two data nodes may be the majority of a partition.
-    int voters = part.equals(JournalPool.DATA) ? DataNodesSpec.PARTITION_REPLICAS : replicas;
-    var process =
-        new PodProcess(
-            part,
-            List.of("journal", "serve"),
-            PodParts.concat(
-                List.of(
-                    "--data=" + PodParts.DATA,
-                    "--listen=0.0.0.0:" + Ports.INTERNAL,
-                    "--advertise=" + self + ":" + Ports.INTERNAL),
-                Stream.of(arguments, archive.arguments(), AuditArguments.ofJournalNodes(spec))
-                    .flatMap(List::stream)
-                    .toList()),
-            JOURNAL_HEAP,
-            List.of(
-                PodParts.port("internal", Ports.INTERNAL),
-                PodParts.port("replication", Ports.REPLICATION)),
-            PodParts.concat(
-                List.of(PodParts.mount(PodParts.DATA_VOLUME, PodParts.DATA, false)),
-                archive.mounts()),
-            archive.volumes(),
-            resources,
-            settings);
-    return Stream.concat(
-        Stream.of(
-            Networks.headless(
-                names,
-                part,
-                Networks.port("internal", Ports.INTERNAL),
-                Networks.port("replication", Ports.REPLICATION)),
-            how.apply(
-                Workloads.statefulSet(
-                    names,
-                    part,
-                    replicas,
-                    volume,
-                    spec.deletionPolicy(),
-                    archive.withAccount(process.template(names, spec)))),
-            Networks.alsoFrom(
-                operator,
-                Ports.INTERNAL,
-                Networks.policy(
-                    names,
-                    part,
-                    Networks.from(names, clients(), Ports.INTERNAL),
-                    Networks.from(names, journals(), Ports.REPLICATION),
-                    Networks.fromAnywhere(Ports.OPS)))),
-        Networks.budget(names, part, replicas, Math.max(1, (voters - 1) / 2)));
+    return managed == null
+        ? Stream.empty()
+        : EtcdObjects.of(names, spec, managed, shape, etcd, clients());
   }
 
   /** All journal nodes: replicas of a partition may move between any of them. */
@@ -254,15 +159,6 @@ final class ClusterObjects {
     parts.addAll(storageParts);
     parts.addAll(List.of(Component.QUERY, Component.GATEWAY, Component.CONTROL));
     return List.copyOf(parts);
-  }
-
-  private String members() {
-    return names.pods(Component.JOURNAL, spec.journal().replicas()).stream()
-        .map(pod -> {
-          String host = names.podDns(Component.JOURNAL, pod);
-          return pod + "=" + host + ":" + Ports.INTERNAL + "/" + host + ":" + Ports.REPLICATION;
-        })
-        .collect(Collectors.joining(","));
   }
 
   private Stream<HasMetadata> storage(StorageSet.Planned planned) {
@@ -284,14 +180,14 @@ final class ClusterObjects {
                     "--listen=0.0.0.0:" + Ports.INTERNAL,
                     "--advertise=" + self + ":" + Ports.INTERNAL),
                 PodParts.concat(pooled, archive.storageArguments())),
-            StorageHeap.percent(wanted),
+            StorageHeap.percent(wanted.resources()),
             List.of(PodParts.port("internal", Ports.INTERNAL)),
             PodParts.concat(
                 List.of(PodParts.mount(PodParts.DATA_VOLUME, PodParts.DATA, false)),
                 archive.mounts()),
             archive.volumes(),
             wanted.resources(),
-            wanted.pods());
+            PodProcess.settings(wanted.pods()));
     StatefulSet set =
         Workloads.statefulSet(
             names,
@@ -327,7 +223,7 @@ final class ClusterObjects {
   }
 
   /** Records the nodes that the operator drains. */
-  private static StatefulSet leaving(StatefulSet set, StoragePlan plan) {
+  static StatefulSet leaving(StatefulSet set, StoragePlan plan) {
     return plan.draining().isEmpty()
         ? set
         : new StatefulSetBuilder(set)
@@ -342,7 +238,8 @@ final class ClusterObjects {
     var process =
         new PodProcess(
             Component.QUERY,
-            List.of("query"),
+            // An image passes its trial only if it has the command of the Pods with data.
+            shape.founding().compact() ? List.of("serve", "--roles=query") : List.of("query"),
             List.of(
                 "--listen=0.0.0.0:" + Ports.INTERNAL, "--advertise=$(POD_IP):" + Ports.INTERNAL),
             QUERY_HEAP,
@@ -350,159 +247,89 @@ final class ClusterObjects {
             List.of(),
             List.of(),
             query.resources(),
-            query.pods());
-    return Stream.concat(
-        Stream.of(
-            Workloads.deployment(
-                names, Component.QUERY, query.replicas(), process.template(names, spec)),
-            Networks.policy(
-                names,
-                Component.QUERY,
-                Networks.from(names, List.of(Component.GATEWAY), Ports.INTERNAL),
-                Networks.fromAnywhere(Ports.OPS))),
-        Networks.budget(names, Component.QUERY, query.replicas(), 1));
+            PodProcess.settings(query.pods()));
+    int replicas = shape.separate() ? query.replicas() : shape.trial() ? 1 : 0;
+    return Stream.of(
+            deployment(Component.QUERY, replicas, process.template(names, spec)),
+            Stream.of(
+                Networks.policy(
+                    names,
+                    Component.QUERY,
+                    Networks.from(names, List.of(Component.GATEWAY), Ports.INTERNAL),
+                    Networks.fromAnywhere(Ports.OPS))),
+            Networks.budget(names, Component.QUERY, replicas, 1))
+        .flatMap(objects -> objects);
+  }
+
+  /** A role without Pods has none. Its network policy stays, for Pods that are terminating. */
+  private Stream<HasMetadata> deployment(Component role, int replicas, PodTemplateSpec pod) {
+    return replicas == 0
+        ? Stream.empty()
+        : Stream.of(Workloads.deployment(names, role, replicas, pod));
   }
 
   private Stream<HasMetadata> gateway() {
     var gateway = spec.gateway();
-    List<ServicePort> ports = publicPorts(gateway);
-    int[] open =
-        IntStream.concat(ports.stream().mapToInt(ServicePort::getPort), IntStream.of(Ports.OPS))
-            .toArray();
     var process =
         new PodProcess(
             Component.GATEWAY,
             List.of("gateway"),
-            gatewayArguments(),
+            roles.gatewayArguments(),
             GATEWAY_HEAP,
-            ports.stream().map(port -> PodParts.port(port.getName(), port.getPort())).toList(),
-            gatewayMounts(),
-            gatewayVolumes(),
+            roles.gatewayPorts(),
+            roles.gatewayMounts(),
+            roles.gatewayVolumes(),
             gateway.resources(),
-            gateway.pods());
-    return Stream.concat(
-        Stream.of(
-            Networks.service(
-                names,
-                Component.GATEWAY,
-                names.of(Component.GATEWAY),
-                gateway.service(),
-                ports.toArray(ServicePort[]::new)),
-            Workloads.deployment(
-                names,
-                Component.GATEWAY,
-                gateway.replicas(),
-                IssuerFiles.mountedIn(process.template(names, spec), names, spec.authentication())),
-            Networks.policy(names, Component.GATEWAY, Networks.fromAnywhere(open))),
-        // An autoscaler may add Pods to a single one.
-        Networks.budget(
-            names, Component.GATEWAY, gateway.followsAutoscaler() ? 2 : gateway.replicas(), 1));
-  }
-
-  private static List<ServicePort> publicPorts(GatewaySpec gateway) {
-    ServicePort port = Networks.port("http", Ports.PUBLIC);
-    port.setNodePort(gateway.service().nodePort());
-    return gateway.servesQdrant()
-        ? List.of(
-            port,
-            Networks.port("qdrant-http", Ports.QDRANT_REST),
-            Networks.port("qdrant-grpc", Ports.QDRANT_GRPC))
-        : List.of(port);
-  }
-
-  private List<String> gatewayArguments() {
-    var all = new ArrayList<String>();
-    all.add("--host=0.0.0.0");
-    all.add("--port=" + Ports.PUBLIC);
-    all.add("--admin-key-file=" + KEY + "/key");
-    if (spec.gateway().https().isPresent()) {
-      all.add("--tls-cert=" + HTTPS + "/tls.crt");
-      all.add("--tls-key=" + HTTPS + "/tls.key");
+            PodProcess.settings(gateway.pods()));
+    PodTemplateSpec pod =
+        IssuerFiles.mountedIn(process.template(names, spec), names, spec.authentication());
+    Service service =
+        Networks.service(
+            names,
+            Component.GATEWAY,
+            names.of(Component.GATEWAY),
+            gateway.service(),
+            roles.publicPorts().toArray(ServicePort[]::new));
+    if (shape.founding().compact()) {
+      // While the topology changes, the Service has Pods of both kinds.
+      pod.getMetadata().getLabels().put(Labels.GATEWAY, "true");
+      service.getSpec().getSelector().remove(Labels.COMPONENT);
+      service.getSpec().getSelector().put(Labels.GATEWAY, "true");
     }
-    spec.gateway()
-        .embeddings()
-        .ifPresent(e -> {
-          e.allowedUrls().forEach(url -> all.add("--embedding-url=" + url));
-          // Also without keys: collections must not name other files of a gateway.
-          all.add("--embedding-key-dir=" + EmbeddingKeys.DIRECTORY);
-        });
-    spec.gateway().localModels().forEach(model -> all.add("--model=" + model));
-    if (Boolean.FALSE.equals(spec.gateway().console())) {
-      all.add("--no-console");
-    }
-    if (spec.gateway().servesQdrant()) {
-      all.add("--qdrant");
-    }
-    all.addAll(AuditArguments.ofGateways(spec));
-    Optional.ofNullable(spec.erasureIntervalSeconds())
-        .ifPresent(s -> all.add("--erasure-interval-s=" + s));
-    return List.copyOf(all);
-  }
-
-  private List<VolumeMount> gatewayMounts() {
-    var all = new ArrayList<VolumeMount>();
-    all.add(PodParts.mount("key", KEY, true));
-    if (spec.gateway().https().isPresent()) {
-      all.add(PodParts.mount("https", HTTPS, true));
-    }
-    if (embeddingKeys().isPresent()) {
-      all.add(PodParts.mount("embedding", EmbeddingKeys.DIRECTORY, true));
-    }
-    return List.copyOf(all);
-  }
-
-  private List<Volume> gatewayVolumes() {
-    var all = new ArrayList<Volume>();
-    all.add(PodParts.secret("key", spec.authentication().secret().orElse(names.bootstrapKey())));
-    spec.gateway()
-        .https()
-        .map(t -> PodParts.secret("https", t.given().orElse(names.publicCertificate())))
-        .ifPresent(all::add);
-    // Optional for gateways: a request that needs a missing key is refused.
-    embeddingKeys().map(s -> PodParts.optionalSecret("embedding", s)).ifPresent(all::add);
-    return List.copyOf(all);
-  }
-
-  private Optional<String> embeddingKeys() {
-    return spec.gateway().embeddings().flatMap(GatewayEmbeddingSpec::keys);
-  }
-
-  private List<String> controlArguments(ControlSpec control) {
-    var all = new ArrayList<String>();
-    all.add("--listen=0.0.0.0:" + Ports.INTERNAL);
-    all.add("--advertise=$(POD_IP):" + Ports.INTERNAL);
-    all.add("--replicas=" + control.shardReplicas());
-    all.add("--grace-s=" + control.graceSeconds());
-    Optional.ofNullable(control.repairs()).ifPresent(n -> all.add("--repairs=" + n));
-    Optional.ofNullable(control.moves()).ifPresent(n -> all.add("--moves=" + n));
-    Optional.ofNullable(control.splitRecords()).ifPresent(n -> all.add("--split-records=" + n));
-    if (!control.spreads()) {
-      all.add("--spread=off");
-    }
-    if (spec.journal().dataNodes() != null) {
-      all.add("--data-pool=" + JournalPool.DATA.name());
-    }
-    return List.copyOf(all);
+    // An autoscaler may add Pods to a single one.
+    int most = gateway.followsAutoscaler() ? 2 : gateway.replicas();
+    return Stream.of(
+            Stream.of(service),
+            deployment(Component.GATEWAY, shape.separate() ? gateway.replicas() : 0, pod),
+            Stream.of(
+                Networks.policy(
+                    names, Component.GATEWAY, Networks.fromAnywhere(roles.openPorts()))),
+            Networks.budget(names, Component.GATEWAY, shape.separate() ? most : 0, 1))
+        .flatMap(objects -> objects);
   }
 
   private Stream<HasMetadata> control() {
     var control = spec.control();
     // Also for Pods that are terminating.
     var policy = Networks.policy(names, Component.CONTROL, Networks.fromAnywhere(Ports.OPS));
-    if (control.host() == ControlHost.OPERATOR) {
+    if (control.host() == ControlHost.OPERATOR || !shape.separate()) {
       return Stream.of(policy);
     }
     var process =
         new PodProcess(
             Component.CONTROL,
             List.of("control"),
-            controlArguments(control),
+            PodParts.concat(
+                List.of(
+                    "--listen=0.0.0.0:" + Ports.INTERNAL,
+                    "--advertise=$(POD_IP):" + Ports.INTERNAL),
+                roles.controlArguments()),
             CONTROL_HEAP,
             List.of(PodParts.port("internal", Ports.INTERNAL)),
             List.of(),
             List.of(),
             control.resources(),
-            control.pods());
+            PodProcess.settings(control.pods()));
     return Stream.concat(
         Stream.of(
             Workloads.deployment(

@@ -1,5 +1,6 @@
 package io.vecraft.operator.cluster;
 
+import com.google.common.base.Suppliers;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -15,13 +16,14 @@ import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.apply.Refusals;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.layout.ClusterNames;
-import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Pool;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
 import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.rollout.ImageTrials;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
+import io.vecraft.operator.cluster.topology.ObservedShape;
 import io.vecraft.operator.status.Events;
 import io.vecraft.operator.status.Shutdown;
 import java.time.Clock;
@@ -52,6 +54,11 @@ final class ClusterPass {
   final Map<String, StatefulSet> sets;
 
   final JournalPools pools;
+  final ObservedShape observedShape;
+
+  /** As it was observed, until the topology has had its step. */
+  Shape shape;
+
   final ClusterSecrets secrets;
   final ImageTrials trials;
   final Map<Step, String> problems = new EnumMap<>(Step.class);
@@ -79,7 +86,15 @@ final class ClusterPass {
             owned(JournalPartition.class).values().stream(),
             sets,
             names);
-    secrets = new ClusterSecrets(names, resource.getSpec(), pools.parts(), clock);
+    observedShape =
+        new ObservedShape(
+            resource.getSpec(),
+            names,
+            sets,
+            owned(Deployment.class),
+            Suppliers.memoize(this::claims));
+    shape = observedShape.shape();
+    secrets = new ClusterSecrets(names, resource.getSpec(), shape, pools.parts(), clock);
     trials =
         new ImageTrials(
             names, resource.getSpec().image(), owned(Deployment.class), this::pods, clock);
@@ -123,8 +138,10 @@ final class ClusterPass {
     return OwnedObjects.byName(context, type);
   }
 
+  /** The set in whose Pods a managed etcd runs. */
   Optional<StatefulSet> etcd() {
-    return Optional.ofNullable(sets.get(names.of(Component.ETCD)));
+    return Optional.ofNullable(sets.get(names.of(shape.founding().etcdPods())))
+        .filter(_ -> resource.getSpec().etcd().managed() != null);
   }
 
   /** The name of the StatefulSet of a collection's dedicated storage nodes. */

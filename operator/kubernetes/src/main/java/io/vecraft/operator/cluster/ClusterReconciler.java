@@ -47,6 +47,7 @@ import io.vecraft.operator.cluster.rollout.RollStep;
 import io.vecraft.operator.cluster.secrets.OperatorKeyStep;
 import io.vecraft.operator.cluster.storage.StoragePass;
 import io.vecraft.operator.cluster.storage.StorageSet;
+import io.vecraft.operator.cluster.topology.TopologyStep;
 import io.vecraft.operator.control.ControlledCluster;
 import io.vecraft.operator.control.ControllerState;
 import io.vecraft.operator.control.ControllerSupervisors;
@@ -80,6 +81,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A stop, or the start after it, takes the place of all further steps ({@link StopStep}).
  *   <li>What will stop the cluster sooner or later is found ({@link Checks}), and how far a restore
  *       is ({@link RestoreStep}).
+ *   <li>The roles move to the Pods that the topology gives them ({@link TopologyStep}).
  *   <li>Volumes, etcd, storage nodes, objects and partitions ({@link WorkloadSteps}).
  *   <li>Control: the operator hosts the controller where configured, also of a paused cluster
  *       ({@link ControlStep}).
@@ -185,7 +187,6 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     var pass = new ClusterPass(resource, context, domain, clock, shutdown);
     TrustStep.Trust trust = TrustStep.run(pass);
     NodeReport nodes = report(resource, pass.names, pass.client);
-    StoragePass storage = storage(pass, nodes);
     ControlStep controlled = control(pass);
     Optional<ClusterStatus> stop = stop(pass);
     if (stop.isPresent()) {
@@ -197,6 +198,12 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     pass.run(Step.RESTORE, () -> RestoreStep.run(pass));
     pass.run(Step.ZONES, () -> zones.annotate(pass.sets, pass::allPods, pass.client));
     boolean paused = resource.getSpec().paused();
+    if (!paused) {
+      var topology =
+          new TopologyStep(pass.client, resource, pass.observedShape, pass.shape, pass.findings);
+      pass.shape = pass.attempt(Step.TOPOLOGY, topology::run).orElse(pass.shape);
+    }
+    StoragePass storage = storage(pass, nodes);
     var objects = new ObjectsStep(pass);
     Progress progress =
         paused
@@ -243,6 +250,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             .filter(
                 one -> Unreadable.problem(one).isEmpty() || pass.sets.containsKey(pass.setOf(one))),
         nodes.growth(),
+        pass.shape,
         done -> pass.done("StorageNode", "Storage", done));
   }
 
@@ -261,7 +269,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             .toList();
     return pass.resource.getSpec().paused() || shutdown.hasBegun()
         ? Optional.empty()
-        : new StopStep(pass.client, pass.resource.getSpec(), pass::allPods, clock)
+        : new StopStep(pass.client, pass.names, pass.resource.getSpec(), pass::allPods, clock)
             .run(workloads)
             .map(found -> ClusterReport.ofStop(pass.resource, found, clock));
   }
@@ -273,6 +281,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             ClusterObjects.of(
                 pass.resource,
                 domain,
+                pass.shape,
                 journal,
                 planned,
                 storage.left(),
@@ -288,6 +297,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             pass.client,
             pass.resource,
             pass.names,
+            pass.shape,
             pass.pools.wanted(),
             storage.wanted(),
             pass.trials,

@@ -150,7 +150,7 @@ final class ObjectsStep {
                 context.getSecondaryResourcesAsStream(Deployment.class))
             .toList(),
         secrets.certificates().stream()
-            .filter(wanted -> wanted.use().role().isPresent())
+            .filter(wanted -> wanted.use().isForProcesses())
             .map(wanted -> Optional.ofNullable(known.get(wanted.secret())))
             .toList(),
         Duration.ofSeconds(resource.getSpec().certificates().authoritySpreadSeconds()),

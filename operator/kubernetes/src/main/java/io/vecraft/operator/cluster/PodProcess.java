@@ -21,6 +21,7 @@ import io.vecraft.operator.cluster.pods.PodCustomization;
 import io.vecraft.operator.cluster.pods.PodParts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param mounts in addition to those of all processes
  * @param volumes in addition to those of all processes
  * @param resources requests and limits
- * @param settings of the role's Pods
+ * @param settings of the Pods of each of its roles
  */
 record PodProcess(
     PodGroup part,
@@ -45,7 +46,7 @@ record PodProcess(
     List<VolumeMount> mounts,
     List<Volume> volumes,
     @Nullable ResourceRequirements resources,
-    @Nullable PodSettings settings) {
+    List<PodSettings> settings) {
   private static final int PROBE_SECONDS = 5;
   private static final int FAILURES = 3;
   private static final int LIVE_FAILURES = 6;
@@ -56,10 +57,18 @@ record PodProcess(
   private static final int START_FAILURES = 300;
 
   /** Nodes stop routing to a terminating gateway after a delay. */
-  private static final long LINGER_SECONDS = 5;
+  static final long LINGER_SECONDS = 5;
+
+  /** The settings of roles, as far as the resource has them. */
+  static List<PodSettings> settings(@Nullable PodSettings... ofRoles) {
+    return Stream.of(ofRoles).flatMap(Stream::ofNullable).distinct().toList();
+  }
 
   PodTemplateSpec template(ClusterNames names, ClusterSpec spec) {
-    EtcdAccess etcd = EtcdAccess.of(spec, names);
+    return template(names, spec, EtcdAccess.of(spec, names));
+  }
+
+  PodTemplateSpec template(ClusterNames names, ClusterSpec spec, EtcdAccess etcd) {
     var volumes = new ArrayList<>(volumes());
     volumes.add(PodParts.secret("tls", names.certificate(part)));
     volumes.add(PodParts.scratch());
@@ -72,8 +81,8 @@ record PodProcess(
     }
     return PodCustomization.of(
         PodParts.template(names, part, container(names, spec, etcd, mounts), List.copyOf(volumes)),
-        spec.pods(),
-        settings);
+        Stream.concat(Stream.ofNullable(spec.pods()), settings.stream())
+            .toArray(PodSettings[]::new));
   }
 
   private Container container(

@@ -15,6 +15,7 @@ import io.vecraft.crd.cluster.ArchiveSpec;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.journal.LastUpload;
+import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.report.ClusterReport;
 import io.vecraft.operator.cluster.report.Finding;
@@ -36,13 +37,19 @@ import org.jspecify.annotations.Nullable;
  * growth or an autoscaler. They stop in this order:
  *
  * <ol>
- *   <li>Gateways, query processors and the controller, so that nothing is written or repaired.
+ *   <li>Gateways, query processors and the controller, so that nothing is written or repaired. With
+ *       an archive, compact Pods restart without their gateways ({@link CompactStop}).
  *   <li>Storage nodes, after the {@link LastUpload} to the archive, which may need them.
  *   <li>Journal nodes.
  *   <li>etcd.
  * </ol>
  */
-record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> pods, Clock clock) {
+record StopStep(
+    KubernetesClient client,
+    ClusterNames names,
+    ClusterSpec spec,
+    Supplier<List<Pod>> pods,
+    Clock clock) {
   private static final String SIZE = "vecraft.io/stopped-replicas";
 
   /** Only earlier releases have written it. */
@@ -50,6 +57,9 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
 
   /** On the first set of journal nodes, from the end of the gateways until the next start. */
   private static final String UPLOAD = "vecraft.io/last-upload";
+
+  /** On that set, from before its Pods lose their gateways until they have them back. */
+  private static final String WITHOUT_GATEWAYS = "vecraft.io/without-gateways";
 
   private static final List<String> LAST =
       List.of(Component.STORAGE.text(), Component.JOURNAL.text(), Component.ETCD.text());
@@ -64,12 +74,18 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
         workloads.stream()
             .filter(one -> one.getMetadata().getAnnotations().containsKey(SIZE))
             .toList();
+    Optional<HasMetadata> withoutGateways =
+        journal.filter(set -> set.getMetadata().getAnnotations().containsKey(WITHOUT_GATEWAYS));
     if (!spec.stops()) {
-      if (stopped.isEmpty()) {
+      if (stopped.isEmpty() && withoutGateways.isEmpty()) {
         return Optional.empty();
       }
       // This comes first, because the proof ends with the next write.
-      journal.ifPresent(set -> send(set, uploadPatch(null)));
+      journal.ifPresent(set -> send(set, annotationPatch(UPLOAD, null)));
+      withoutGateways.ifPresent(set -> {
+        new CompactStop(client, names).undo(journalPods(pods.get()));
+        send(set, annotationPatch(WITHOUT_GATEWAYS, null));
+      });
       stopped.forEach(this::start);
       return Optional.of(List.of(ready(false, "Starting", "the cluster gets its Pods back")));
     }
@@ -83,6 +99,10 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
         Stream.concat(running.stream(), alive.stream())
             .min(Comparator.comparingInt(StopStep::turn));
     int turn = first.map(StopStep::turn).orElse(LAST.size());
+    if (turn >= 0 && journal.filter(set -> !endGateways(set, alive)).isPresent()) {
+      return Optional.of(
+          List.of(ready(false, "Stopping", "the journal's Pods restart without their gateways")));
+    }
     Optional<LastUpload> upload = journal.filter(_ -> turn >= 0).flatMap(set -> upload(set, alive));
     if (upload.filter(last -> !last.hasEnded()).isPresent()) {
       return Optional.of(
@@ -109,6 +129,23 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
             .orElse(List.of(ready)));
   }
 
+  /** Returns whether no gateway is left that the proof has to wait for. */
+  private boolean endGateways(HasMetadata journal, List<Pod> alive) {
+    if (spec.archive() == null
+        || size(journal) == 0
+        || !CompactStop.hasGateways((StatefulSet) journal)) {
+      return true;
+    }
+    if (!journal.getMetadata().getAnnotations().containsKey(WITHOUT_GATEWAYS)) {
+      send(journal, annotationPatch(WITHOUT_GATEWAYS, "true"));
+    }
+    return new CompactStop(client, names).endGateways(journalPods(alive));
+  }
+
+  private static List<Pod> journalPods(List<Pod> all) {
+    return all.stream().filter(pod -> component(pod).equals(Component.JOURNAL.text())).toList();
+  }
+
   /**
    * Continues the proof. There is none without an archive, or if an earlier release has stopped the
    * journal.
@@ -129,7 +166,7 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
                 Duration.ofSeconds(archive.intervalSeconds()),
                 clock.instant());
     if (!noted.equals(Optional.of(next))) {
-      ObjectNode patch = uploadPatch(client.getKubernetesSerialization().asJson(next));
+      ObjectNode patch = annotationPatch(UPLOAD, client.getKubernetesSerialization().asJson(next));
       // A pass with an outdated cache must not replace a newer state.
       patch
           .withObject("/metadata")
@@ -146,9 +183,9 @@ record StopStep(KubernetesClient client, ClusterSpec spec, Supplier<List<Pod>> p
     return Optional.of(next);
   }
 
-  private static ObjectNode uploadPatch(@Nullable String json) {
+  private static ObjectNode annotationPatch(String key, @Nullable String value) {
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
-    patch.withObject("/metadata/annotations").put(UPLOAD, json);
+    patch.withObject("/metadata/annotations").put(key, value);
     return patch;
   }
 

@@ -3,7 +3,6 @@ package io.vecraft.operator.cluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.vecraft.crd.cluster.ManagedEtcdSpec;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.operator.cluster.access.IssuersStep;
@@ -21,6 +20,7 @@ import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.rollout.VolumesStep;
 import io.vecraft.operator.cluster.storage.StoragePass;
 import io.vecraft.operator.cluster.storage.StorageSet;
+import io.vecraft.operator.cluster.topology.TopologyStep;
 import io.vecraft.operator.etcd.EtcdMembers;
 import io.vecraft.operator.pki.PkiException;
 import io.vecraft.operator.status.Unreadable;
@@ -38,7 +38,8 @@ import java.util.Set;
  *
  * <ol>
  *   <li>Volumes grow to their desired size ({@link VolumesStep}).
- *   <li>etcd: a member that has lost its data is replaced ({@link EtcdStep}).
+ *   <li>etcd: a member that has lost its data is replaced, and further ones are added ({@link
+ *       EtcdStep}).
  *   <li>Storage: full sets grow ({@code StorageGrowth}), surplus nodes are drained ({@code
  *       StorageStep}), unused dedicated pools are removed ({@code PoolRemoval}).
  *   <li>Issuers: their files, with the keys of the API server ({@link IssuersStep}).
@@ -86,6 +87,7 @@ final class WorkloadSteps {
 
   Progress run(EtcdMembers.Connector etcd, Monitoring monitoring, Desired desired) {
     leaveUnreadable();
+    kept.addAll(TopologyStep.kept(pass.resource.getSpec(), pass.shape));
     pass.run(Step.VOLUMES, this::growVolumes);
     Optional<String> lostMember =
         pass.attempt(Step.ETCD, () -> replaceLostMember(etcd)).flatMap(pod -> pod);
@@ -134,12 +136,15 @@ final class WorkloadSteps {
   }
 
   private Optional<String> replaceLostMember(EtcdMembers.Connector etcd) {
-    ManagedEtcdSpec managed = pass.resource.getSpec().etcd().managed();
-    if (managed == null) {
+    if (pass.resource.getSpec().etcd().managed() == null) {
       return Optional.empty();
     }
     return new EtcdStep(
-            pass.client, pass.names, managed, pass.etcd(), () -> pass.pods(Component.ETCD))
+            pass.client,
+            pass.names,
+            pass.shape,
+            pass.etcd(),
+            () -> pass.pods(pass.shape.founding().etcdPods()))
         .run(
             etcd,
             () -> ControlStep.identity(operatorCertificate()),

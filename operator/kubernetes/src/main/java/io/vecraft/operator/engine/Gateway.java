@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -187,6 +188,30 @@ public final class Gateway {
   public JsonNode cluster() throws GatewayException {
     return call("GET", "/v1/cluster", Optional.empty())
         .orElseThrow(() -> new GatewayException(NOT_FOUND, "there is no cluster"));
+  }
+
+  /** The remaining replicas of each node that is drained. */
+  public Map<String, Long> leaving() throws GatewayException {
+    Map<String, Long> left = new TreeMap<>();
+    for (JsonNode node : cluster().path("leaving")) {
+      left.put(node.path("node").asText(), node.path("replicas_left").asLong());
+    }
+    return left;
+  }
+
+  /**
+   * Whether a drain may leave shards with fewer replicas. The usual number of replicas is limited
+   * by that of the nodes; one that a collection names is not.
+   *
+   * @param staying the nodes of the pool that stay
+   */
+  public boolean mayLoseReplicas(String pool, int staying, int usual) throws GatewayException {
+    return staying > 0
+        && staying < usual
+        && list()
+            .valueStream()
+            .filter(one -> one.path("pool").asText(CaughtUp.SHARED).equals(pool))
+            .allMatch(one -> one.path("replicas").asInt() <= staying);
   }
 
   /**

@@ -38,6 +38,15 @@ public final class OpsPorts {
                 .map(port -> HostAndPort.fromParts(address, port.getContainerPort())));
   }
 
+  /** Whether the member of etcd in a Pod says that it is ready. */
+  public static boolean isEtcdReady(Pod pod, int port) {
+    return Optional.ofNullable(pod.getStatus())
+        .map(status -> status.getPodIP())
+        .map(address -> get(HostAndPort.fromParts(address, port), "/readyz").join())
+        .filter(answer -> answer.strip().equals("ok"))
+        .isPresent();
+  }
+
   /** Why Pods are not ready, by their names in the given order, and by the names of the checks. */
   public static Map<String, Map<String, String>> problems(List<Pod> pods) {
     var asked = new LinkedHashMap<String, CompletableFuture<String>>();

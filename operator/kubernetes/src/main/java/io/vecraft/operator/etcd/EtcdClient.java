@@ -59,7 +59,7 @@ public final class EtcdClient implements EtcdMembers {
   @Override
   public List<Member> list() {
     return call("the list of members", client.getClusterClient().listMember()).getMembers().stream()
-        .map(m -> new Member(m.getId(), m.getName(), m.getPeerURIs()))
+        .map(m -> new Member(m.getId(), m.getName(), m.getPeerURIs(), m.isLearner()))
         .toList();
   }
 
@@ -71,6 +71,24 @@ public final class EtcdClient implements EtcdMembers {
   @Override
   public void add(URI peer) {
     call("the addition of a member", client.getClusterClient().addMember(List.of(peer)));
+  }
+
+  @Override
+  public void addLearner(URI peer) {
+    call("the addition of a learner", client.getClusterClient().addMember(List.of(peer), true));
+  }
+
+  @Override
+  public boolean promote(long id) {
+    try {
+      call("the promotion of a learner", client.getClusterClient().promoteMember(id));
+      return true;
+    } catch (IllegalStateException e) {
+      if (String.valueOf(e.getMessage()).contains("in sync with leader")) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   @Override

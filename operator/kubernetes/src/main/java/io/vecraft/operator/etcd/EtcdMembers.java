@@ -13,7 +13,7 @@ public interface EtcdMembers extends AutoCloseable {
    * @param name empty until it has started for the first time
    * @param peers URLs for other members
    */
-  record Member(long id, String name, List<URI> peers) {
+  record Member(long id, String name, List<URI> peers, boolean isLearner) {
     boolean hasStarted() {
       return !name.isEmpty();
     }
@@ -35,8 +35,28 @@ public interface EtcdMembers extends AutoCloseable {
 
   void add(URI peer);
 
+  void addLearner(URI peer);
+
+  /** Returns false while the learner has not caught up. */
+  boolean promote(long id);
+
   @Override
   void close();
+
+  /** Adds a learner, unless an earlier attempt has done so. */
+  default void grow(URI peer) {
+    if (list().stream().noneMatch(member -> member.peers().contains(peer))) {
+      addLearner(peer);
+    }
+  }
+
+  /** Returns whether a learner votes now. Can be repeated. */
+  default boolean letVote(URI peer) {
+    grow(peer);
+    return list().stream()
+        .filter(member -> member.peers().contains(peer) && member.hasStarted())
+        .anyMatch(member -> !member.isLearner() || promote(member.id()));
+  }
 
   /**
    * Makes a member that has lost its data a new one, which has not started yet. Can be repeated

@@ -17,6 +17,9 @@ import java.util.List;
  * A replacement needs a majority of ready members without the lost one. A member that is only away
  * reports nothing and stays. One member is replaced at a time; an etcd of one member never is. When
  * every member reports that it has no data, nothing is left to contradict: they create a new etcd.
+ *
+ * <p>A complete etcd grows by one member at a time. That is a learner until it has caught up, since
+ * a second voter that has not started would cost the quorum.
  */
 public final class MemberPlan {
   private MemberPlan() {}
@@ -40,6 +43,31 @@ public final class MemberPlan {
    * @param pod of the member
    */
   public record Replace(String pod) implements Decision {}
+
+  /** The next member is added as a learner. */
+  public record Grow() implements Decision {}
+
+  /**
+   * A learner becomes a voter, if it has caught up.
+   *
+   * @param pod of the member
+   */
+  public record Promote(String pod) implements Decision {}
+
+  /**
+   * Decides for an etcd that may be smaller than wanted.
+   *
+   * @param members that it has, with a learner
+   * @param pods the existing Pods of these
+   */
+  public static Decision of(MemberStart start, int members, int wanted, List<MemberPod> pods) {
+    boolean isSteady =
+        start instanceof MemberStart.Refuse
+            || (start instanceof MemberStart.Create && members == 1);
+    return isSteady && members < wanted && pods.stream().filter(MemberPod::ready).count() == members
+        ? new Grow()
+        : of(start, members, pods);
+  }
 
   /**
    * Decides.
@@ -65,6 +93,7 @@ public final class MemberPlan {
               .findFirst()
               .<Decision>map(pod -> new Replace(pod.name()))
               .orElseGet(Nothing::new);
+      case MemberStart.Learn(String learner) -> new Promote(learner);
       case MemberStart.Join(String joining) ->
           pods.stream().anyMatch(pod -> pod.name().equals(joining) && pod.ready())
               ? new Start(new MemberStart.Refuse())

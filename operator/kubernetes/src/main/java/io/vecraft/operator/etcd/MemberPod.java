@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.vecraft.operator.apply.AdmittedPods;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,10 +50,26 @@ public record MemberPod(String name, State state) {
 
   /** Reads the state of a Pod of etcd. */
   public static MemberPod of(Pod pod) {
-    return new MemberPod(pod.getMetadata().getName(), state(pod));
+    return new MemberPod(pod.getMetadata().getName(), state(pod, AdmittedPods.status(pod)));
   }
 
-  private static State state(Pod pod) {
+  /**
+   * Reads the state of a member beside a journal node, whose Pod may be waiting for other members.
+   *
+   * @param serves asks the member itself
+   */
+  public static MemberPod ofSidecar(Pod pod, Predicate<Pod> serves) {
+    Optional<ContainerStatus> member =
+        Stream.ofNullable(pod.getStatus())
+            .flatMap(status -> status.getInitContainerStatuses().stream())
+            .filter(one -> one.getName().equals("etcd"))
+            .findFirst();
+    State state = state(pod, member);
+    boolean answers = state == State.AWAY && !pod.isMarkedForDeletion() && serves.test(pod);
+    return new MemberPod(pod.getMetadata().getName(), answers ? State.READY : state);
+  }
+
+  private static State state(Pod pod, Optional<ContainerStatus> member) {
     Optional<PodStatus> status = Optional.ofNullable(pod.getStatus());
     if (pod.getMetadata().getDeletionTimestamp() != null) {
       return State.AWAY;
@@ -62,7 +79,7 @@ public record MemberPod(String name, State state) {
         .anyMatch(c -> c.getType().equals("Ready") && c.getStatus().equals("True"))) {
       return State.READY;
     }
-    String error = AdmittedPods.status(pod).map(MemberPod::lastError).orElse("");
+    String error = member.map(MemberPod::lastError).orElse("");
     if (error.contains(NOT_LISTED)) {
       return State.REFUSED;
     }

@@ -27,13 +27,28 @@ public sealed interface MemberStart {
    */
   record Join(String pod) implements MemberStart {}
 
+  /**
+   * The same for a further member, which does not vote until it has caught up.
+   *
+   * @param pod of the member
+   */
+  record Learn(String pod) implements MemberStart {}
+
+  /** Begins the value of {@link Learn}. */
+  String LEARNER = "learner:";
+
   /** The value of {@link Refuse}, which is not the name of a member's Pod. */
   String NONE = "none";
 
   /** Reads an annotation. */
   static MemberStart of(Optional<String> annotation) {
     return annotation
-        .<MemberStart>map(text -> text.equals(NONE) ? new Refuse() : new Join(text))
+        .<MemberStart>map(text ->
+            text.equals(NONE)
+                ? new Refuse()
+                : text.startsWith(LEARNER)
+                    ? new Learn(text.substring(LEARNER.length()))
+                    : new Join(text))
         .orElseGet(Create::new);
   }
 
@@ -43,6 +58,7 @@ public sealed interface MemberStart {
       case Create() -> Optional.empty();
       case Refuse() -> Optional.of(NONE);
       case Join(String pod) -> Optional.of(pod);
+      case Learn(String pod) -> Optional.of(LEARNER + pod);
     };
   }
 
@@ -61,12 +77,18 @@ public sealed interface MemberStart {
         this instanceof Create ? "new" : "existing");
   }
 
+  /** How many members these {@link #variables} list. */
+  static int members(Map<String, String> variables) {
+    return variables.getOrDefault("ETCD_INITIAL_CLUSTER", "").split(",", -1).length;
+  }
+
   /** Whether a member without data starts. Without its name in the list, etcd refuses that. */
   default boolean admits(String member) {
     return switch (this) {
       case Create() -> true;
       case Refuse() -> false;
       case Join(String pod) -> pod.equals(member);
+      case Learn(String pod) -> pod.equals(member);
     };
   }
 }

@@ -110,23 +110,27 @@ public final class Authority {
   /**
    * What a certificate is for.
    *
-   * @param role of the processes that present it to each other, as servers and as clients; empty
+   * @param roles of the processes that present it to each other, as servers and as clients; empty
    *     for a public port
    */
-  public record Use(Optional<ProcessRole> role) {
+  public record Use(Set<ProcessRole> roles) {
     /**
      * A public port. Its key is in a Secret that clients may read to get the authority, so it must
      * not open the internal ports.
      */
-    public static final Use PUBLIC_SERVER = new Use(Optional.empty());
+    public static final Use PUBLIC_SERVER = new Use(Set.of());
 
     /** Processes of a role. */
     public static Use process(ProcessRole role) {
-      return new Use(Optional.of(role));
+      return new Use(Set.of(role));
     }
 
-    private CertificateRoles roles() {
-      return new CertificateRoles(role.map(ProcessRole::uri).stream().collect(Collectors.toSet()));
+    public boolean isForProcesses() {
+      return !roles.isEmpty();
+    }
+
+    private CertificateRoles named() {
+      return new CertificateRoles(roles.stream().map(ProcessRole::uri).collect(Collectors.toSet()));
     }
   }
 
@@ -150,7 +154,7 @@ public final class Authority {
           Extension.extendedKeyUsage,
           false,
           new ExtendedKeyUsage(
-              use.role().isPresent()
+              use.isForProcesses()
                   ? new KeyPurposeId[] {SERVER, CLIENT}
                   : new KeyPurposeId[] {SERVER}));
       builder.addExtension(
@@ -159,7 +163,7 @@ public final class Authority {
           new GeneralNames(
               Stream.concat(
                       dnsNames.stream().map(n -> new GeneralName(GeneralName.dNSName, n)),
-                      use.roles().uris().stream()
+                      use.named().uris().stream()
                           .map(uri -> new GeneralName(GeneralName.uniformResourceIdentifier, uri)))
                   .toArray(GeneralName[]::new)));
       builder.addExtension(
@@ -179,8 +183,8 @@ public final class Authority {
   public boolean isCurrent(
       X509Certificate certificate, Use use, List<String> dnsNames, Instant now) {
     return signed(certificate)
-        && isForClients(certificate) == use.role().isPresent()
-        && CertificateRoles.of(certificate).equals(use.roles())
+        && isForClients(certificate) == use.isForProcesses()
+        && CertificateRoles.of(certificate).equals(use.named())
         && dnsNames(certificate).equals(new TreeSet<>(dnsNames))
         && !isOld(certificate, now);
   }

@@ -12,6 +12,7 @@ import io.vecraft.operator.cluster.etcd.EtcdTemplate;
 import io.vecraft.operator.cluster.journal.JournalPools;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.OperatorPods;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.cluster.storage.StoragePlan;
 import io.vecraft.operator.cluster.storage.StorageSet;
 import java.io.IOException;
@@ -56,6 +57,7 @@ class ClusterObjectsTest {
         ClusterObjects.of(
             cluster,
             "cluster.local",
+            Shape.of(cluster.getSpec()),
             JournalPools.of(
                 cluster.getSpec().journal(),
                 partitions(directory),
@@ -94,6 +96,7 @@ class ClusterObjectsTest {
   private static List<StorageSet.Planned> asWanted(
       VecraftCluster cluster, Stream<Collection> collections) {
     return StorageSet.of(cluster, collections).stream()
+        .filter(set -> !cluster.getSpec().wantsCompact())
         .map(set ->
             new StorageSet.Planned(
                 set, StoragePlan.settled(set.spec().replicas(), Set.of()), Optional.empty()))

@@ -13,7 +13,7 @@ public final class FakeMembers implements EtcdMembers {
   public FakeMembers(String pods, int count) {
     for (int i = 0; i < count; i++) {
       String host = "%s%d.%s.data.svc.cluster.local".formatted(pods, i, pods.replaceAll("-$", ""));
-      members.add(new Member(i, pods + i, List.of(URI.create("https://" + host + ":2380"))));
+      members.add(new Member(i, pods + i, List.of(URI.create("https://" + host + ":2380")), false));
     }
   }
 
@@ -35,7 +35,20 @@ public final class FakeMembers implements EtcdMembers {
   @Override
   public void add(URI peer) {
     calls.add("add " + peer);
-    members.add(new Member(100 + calls.size(), "", List.of(peer)));
+    members.add(new Member(100 + calls.size(), "", List.of(peer), false));
+  }
+
+  @Override
+  public void addLearner(URI peer) {
+    calls.add("learner " + peer);
+    members.add(new Member(100 + calls.size(), "", List.of(peer), true));
+  }
+
+  @Override
+  public boolean promote(long id) {
+    calls.add("promote " + id);
+    members.replaceAll(m -> m.id() == id ? new Member(id, m.name(), m.peers(), false) : m);
+    return true;
   }
 
   @Override

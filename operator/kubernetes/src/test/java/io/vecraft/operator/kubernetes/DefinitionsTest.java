@@ -95,10 +95,10 @@ class DefinitionsTest {
       delimiter = '|',
       textBlock =
           """
-          cluster-everything | {"journal":{"replicas":3}} | the number of journal replicas cannot be changed yet
+          cluster-everything | {"journal":{"replicas":3}} |
           cluster-everything | {"journal":{"dataPartitions":4}} |
           cluster-everything | {"storage":{"volume":{"storageClass":"slow"}}} | storageClass cannot be changed
-          cluster-everything | {"etcd":{"managed":{"replicas":3}}} | the number of etcd replicas cannot be changed yet
+          cluster-everything | {"etcd":{"managed":{"replicas":3}}} |
           cluster-everything | {"etcd":{"managed":null,"external":{"endpoints":["http://e:2379"]}}} | cannot move between a managed and an external etcd
           cluster-everything | {"storage":{"replicas":1},"image":"vecraft:2","journal":{"dataPartitions":9,"volume":{"size":"102401Mi"}}} |
           cluster-everything | {"gateway":{"service":{"type":"NodePort","loadBalancerClass":null,"loadBalancerSourceRanges":null}},"paused":false} |

@@ -153,8 +153,12 @@ final class LiveCluster {
         });
   }
 
-  private static int wanted(ClusterSpec spec) {
-    return spec.etcd().managed().replicas()
+  private int wanted(ClusterSpec spec) {
+    if (spec.wantsCompact()) {
+      return spec.journal().replicas();
+    }
+    // A cluster that was created compact keeps etcd in the Pods of its journal.
+    return (pods("etcd").isEmpty() && spec.topology() != null ? 0 : spec.etcd().members())
         + spec.journal().replicas()
         + spec.journal().dataNodeCount()
         + spec.storage().replicas()

@@ -40,6 +40,11 @@ class OutgrownVolumeTest {
           .map("{name: VECRAFT_%s}, "::formatted)
           .collect(Collectors.joining());
 
+  /** The volume counts towards the memory of its Pod, whose heap stays that of the example. */
+  private static final String WITH_VOLUME =
+      "resources: {limits: {memory: %dMi}}, pods: {env: [{name: JDK_JAVA_OPTIONS, value: -Xmx422m}]}"
+          .formatted(768 + VOLUME_MIB);
+
   private final Random random = new Random(1);
   private DeclaredDatabase database;
 
@@ -62,8 +67,8 @@ class OutgrownVolumeTest {
             database.manifests(),
             "env: [",
             "env: [" + SCALED,
- // The volume is in memory, and counts towards the limit of the Pod.
- "768Mi}}}\n  storage", "%dMi}}}\n  storage".formatted(768 + VOLUME_MIB),
+            "resources: {limits: {memory: 768Mi}}}\n  storage",
+            WITH_VOLUME + "}\n  storage",
             "gateway: {",
             "gateway: {service: {type: NodePort, nodePort: %d}, ".formatted(ThreeNodes.NODE_PORT)));
     delivery.awaitHealthy();

@@ -25,22 +25,18 @@ import java.time.Duration;
 public final class GrpcQueryService implements BindableService {
   private final QueryProcessor query;
   private final RpcServerCalls calls;
-  private final Admission admission = Admission.ofProcess();
+  private final Admission admission;
 
   /** A service that lets a call without a deadline take 30 s, and 4,096 calls at one time. */
   public GrpcQueryService(QueryProcessor query) {
-    this(query, Duration.ofSeconds(30), 4_096);
+    this(query, Admission.ofProcess());
   }
 
-  /**
-   * A service for the processor, which is the caller's.
-   *
-   * @param longest deadline of a call that brings none
-   * @param callsMax calls at one time; those above it get {@code back_pressure}
-   */
-  public GrpcQueryService(QueryProcessor query, Duration longest, int callsMax) {
+  /** The same in a process whose other roles admit requests too. */
+  public GrpcQueryService(QueryProcessor query, Admission admission) {
     this.query = query;
-    this.calls = new RpcServerCalls(longest, callsMax);
+    this.admission = admission;
+    this.calls = new RpcServerCalls(Duration.ofSeconds(30), 4_096);
   }
 
   @Override
@@ -54,10 +50,6 @@ public final class GrpcQueryService implements BindableService {
         QueryServiceGrpc.getPingMethod(), ServerCalls.asyncUnaryCall(GrpcQueryService::ping));
     OlderCallers.serve(service, calls, this::read);
     return StrictMessages.of(service.build());
-  }
-
-  public Admission admission() {
-    return admission;
   }
 
   /** Calls that are being answered. */

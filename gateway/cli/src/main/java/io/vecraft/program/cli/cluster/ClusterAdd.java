@@ -2,9 +2,11 @@ package io.vecraft.program.cli.cluster;
 
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.local.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -13,7 +15,7 @@ import picocli.CommandLine.Option;
     name = "add",
     mixinStandardHelpOptions = true,
     description =
-        "Add a storage node, start it and wait until it is ready; or a spare journal node.")
+        "Add a storage node, start it and wait until it is ready; or a spare journal node. A compact cluster gets two nodes.")
 final class ClusterAdd extends ClusterCommand.Action {
   @Option(
       names = "--journal",
@@ -29,6 +31,14 @@ final class ClusterAdd extends ClusterCommand.Action {
 
   @Override
   void run(LocalCluster cluster, Output out) throws IOException {
+    if (cluster.isCompact()) {
+      if (!pool.equals(NodePool.SHARED)) {
+        throw new UsageException(
+            "--pool: the nodes of a compact cluster are all in the shared pool");
+      }
+      grow(cluster, out);
+      return;
+    }
     String name = journal ? cluster.addJournal(pool) : cluster.addStorage(pool);
     cluster.start(name);
     if (journal && pool.equals(NodePool.SHARED)) {
@@ -37,5 +47,16 @@ final class ClusterAdd extends ClusterCommand.Action {
     }
     cluster.awaitReady(name, Duration.ofMinutes(2));
     out.line("%s is ready", name);
+  }
+
+  /** The journal grows by two nodes at once. */
+  private static void grow(LocalCluster cluster, Output out) throws IOException {
+    List<String> names =
+        List.of(cluster.addJournal(NodePool.SHARED), cluster.addJournal(NodePool.SHARED));
+    cluster.start();
+    for (String name : names) {
+      cluster.awaitReady(name, Duration.ofMinutes(2));
+      out.line("%s is ready", name);
+    }
   }
 }

@@ -123,6 +123,11 @@ public final class ClusterCommand implements Runnable {
     @Mixin Place place = new Place();
 
     @Option(
+        names = "--compact",
+        description = "Give the journal nodes all roles, and start no other processes of Vecraft.")
+    boolean compact;
+
+    @Option(
         names = "--journal",
         defaultValue = "3",
         paramLabel = "N",
@@ -194,10 +199,9 @@ public final class ClusterCommand implements Runnable {
 
     @Option(
         names = "--heap",
-        defaultValue = "384m",
         paramLabel = "SIZE",
-        description = "Heap of each process. Default: ${DEFAULT-VALUE}.")
-    String heap = "384m";
+        description = "Heap of each process. Default: 384m, and 1g with --compact.")
+    Optional<String> heap = Optional.empty();
 
     @Option(
         names = "--election-timeout-ms",
@@ -232,7 +236,7 @@ public final class ClusterCommand implements Runnable {
         out.line("%-12s ready", process.name());
       }
       out.line("Vecraft is ready at %s", String.join(" ", cluster.endpoints()));
-      String host = cluster.process("gateway-1").host();
+      String host = URI.create(cluster.endpoints().getFirst()).getHost();
       cluster.qdrantPorts().forEach(open -> out.line("Qdrant's API: http://%s:%d", host, open));
       cluster
           .adminKey()
@@ -261,9 +265,9 @@ public final class ClusterCommand implements Runnable {
     }
 
     private LocalCluster withDataNodes(int count) throws IOException {
-      if (namespaces || controls == 0) {
+      if (namespaces || compact || controls == 0) {
         throw new UsageException(
-            "--data-nodes cannot be combined with --namespaces or --control 0");
+            "--data-nodes cannot be combined with --namespaces, --compact or --control 0");
       }
       try {
         LocalDataNodes.requireCount(count);
@@ -279,6 +283,11 @@ public final class ClusterCommand implements Runnable {
       Optional<LocalCluster> found = LocalCluster.find(place.directory);
       List<String> wanted = models.stream().map(ModelSource::text).toList();
       if (found.isPresent()) {
+        if (compact && !found.get().isCompact()) {
+          throw new UsageException(
+              "--compact: the cluster in %s was created with separate roles; name another --directory"
+                  .formatted(place.directory));
+        }
         if (!found.get().models().containsAll(wanted)) {
           throw new UsageException(
               "--model: the cluster in %s was created with the models %s; name another --directory"
@@ -309,11 +318,12 @@ public final class ClusterCommand implements Runnable {
                 graceSeconds,
                 dataPartitions,
                 port,
-                heap,
+                heap.orElse(compact ? "1g" : "384m"),
                 electionTimeoutMs,
                 namespaces,
                 wanted,
-                qdrant.ports().stream().map(p -> p == 0 ? FreePorts.next() : p).toList());
+                qdrant.ports().stream().map(p -> p == 0 ? FreePorts.next() : p).toList(),
+                compact);
         return LocalCluster.create(place.directory, shape, List.of(launcher().toString()), etcd());
       } catch (IllegalArgumentException e) {
         throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("wrong argument"));

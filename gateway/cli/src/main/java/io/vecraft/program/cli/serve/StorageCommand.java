@@ -1,24 +1,19 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.common.CloseStack;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.assembly.ArchiveSettings;
-import io.vecraft.program.assembly.CheckpointSettings;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.cli.output.Output;
-import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.role.StorageProcess;
-import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.node.config.CompactionSettings;
+import io.vecraft.program.role.Node;
+import io.vecraft.program.role.NodeSettings;
+import io.vecraft.program.role.Roles;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Runs a storage node of a cluster. */
 @Command(
@@ -26,7 +21,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Run a storage node of a cluster: replays the journal into indexes.")
-public final class StorageCommand implements Callable<Integer> {
+public final class StorageCommand extends RolesCommand {
   /** The limits that this process keeps. */
   public static final Set<EngineLimit> LIMITS =
       Set.of(
@@ -34,9 +29,6 @@ public final class StorageCommand implements Callable<Integer> {
           EngineLimit.PINS,
           EngineLimit.DEDUP_WINDOW_S,
           EngineLimit.MEMORY_PERCENT);
-
-  @Spec CommandSpec spec = CommandSpec.create();
-  @Mixin NodeOptions node = new NodeOptions();
 
   @Option(
       names = "--data",
@@ -54,21 +46,7 @@ public final class StorageCommand implements Callable<Integer> {
               + " Default: ${DEFAULT-VALUE}.")
   String pool = NodePool.SHARED;
 
-  @Option(
-      names = "--checkpoint-interval-ms",
-      paramLabel = "MS",
-      defaultValue = "60000",
-      description =
-          "How often what has changed is written to checkpoints; a restart replays what came"
-              + " later. Default: 60000.")
-  long checkpointIntervalMs = StandaloneConfig.CHECKPOINT_INTERVAL_DEFAULT.toMillis();
-
-  @Option(
-      names = "--compaction-interval-ms",
-      paramLabel = "MS",
-      description =
-          "How often shards are checked for old versions to remove. Default: ${DEFAULT-VALUE}.")
-  long compactionIntervalMs = CompactionSettings.DEFAULTS.interval().toMillis();
+  @Mixin StorageOptions storage = new StorageOptions();
 
   @Option(
       names = "--archive",
@@ -108,58 +86,23 @@ public final class StorageCommand implements Callable<Integer> {
       description = "As --archive-key-file, for --restore-from.")
   Optional<Path> restoreKeyFile = Optional.empty();
 
-  @Option(
-      names = "--rebuild-indexes",
-      description =
-          "In a restored cluster: replay the whole journal, without the original's checkpoints.")
-  boolean rebuildIndexes;
-
-  @Option(
-      names = "--warm-up-s",
-      paramLabel = "SECONDS",
-      defaultValue = "20",
-      description =
-          "How long it may search its own data before it is ready, while other nodes serve its"
-              + " shards; 0 for none. Default: ${DEFAULT-VALUE}.")
-  int warmUpSeconds;
-
   @Override
-  public Integer call() throws InterruptedException {
-    ServerLog.install();
-    StorageProcess process = StorageProcess.start(node.settings(), settings());
-    Running running = Running.closing(DirectoryWatch.start(data).guarding(process));
-    new Output(spec.commandLine().getOut())
-        .line("Vecraft storage node %s is ready at %s", node.name, process.address());
-    return running.await();
+  Roles roles(NodeSettings common, CloseStack resources) {
+    Optional<ArchiveSettings> own =
+        archive.map(place ->
+            new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, archiveCredentials)
+                .withKeys(keys.file)
+                .with(checkpoints.settings()));
+    Optional<ArchiveSettings> source =
+        restoreFrom.map(place ->
+            new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, restoreCredentials)
+                .withKeys(restoreKeyFile));
+    return Roles.NONE.with(
+        storage.settings(node.name, data, pool, own, source, LimitOptions.engine(spec)));
   }
 
-  private StorageProcess.Settings settings() {
-    try {
-      Optional<ArchiveSettings> own =
-          archive.map(place ->
-              new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, archiveCredentials)
-                  .withKeys(keys.file)
-                  .with(checkpoints.settings()));
-      Optional<ArchiveSettings> restored =
-          restoreFrom
-              .map(place ->
-                  new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, restoreCredentials)
-                      .withKeys(restoreKeyFile))
-              .or(() -> own)
-              .map(source ->
-                  source.with(
-                      rebuildIndexes ? CheckpointSettings.NONE : CheckpointSettings.DEFAULTS));
-      return new StorageProcess.Settings(
-          data,
-          pool,
-          Duration.ofMillis(checkpointIntervalMs),
-          CompactionSettings.DEFAULTS.withInterval(Duration.ofMillis(compactionIntervalMs)),
-          own,
-          restored,
-          Duration.ofSeconds(warmUpSeconds),
-          LimitOptions.engine(spec));
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
-    }
+  @Override
+  void announce(Output out, Node started) {
+    out.line("Vecraft storage node %s is ready at %s", node.name, started.address());
   }
 }

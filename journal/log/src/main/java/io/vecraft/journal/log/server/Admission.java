@@ -106,7 +106,7 @@ final class Admission {
         logBytes,
         files.usableBytes(directory),
         limits.diskReserveBytes(),
-        limits.diskBytes());
+        limits.diskBytes(files, directory));
   }
 
   /** Why appends are refused for lack of space; empty while they are not. */

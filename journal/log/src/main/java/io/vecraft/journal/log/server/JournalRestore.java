@@ -182,7 +182,7 @@ public final class JournalRestore {
               0,
               new DiskFiles().usableBytes(config.directory()),
               limits.diskReserveBytes(),
-              limits.diskBytes())
+              limits.diskBytes(new DiskFiles(), config.directory()))
           .limit();
     } catch (IOException e) {
       throw cannotWrite(config.directory(), e);

@@ -47,7 +47,7 @@ public record JournalSpace(long segments, long logs, long free, long reserve, lo
   Optional<String> problem(long pending) {
     if (segments > max) {
       return Optional.of(
-          "the journal is full: it holds %s, the limit is %s; raise --journal-bytes-max"
+          "the journal is full: it holds %s, the limit is %s; raise --journal-bytes-max, or enlarge a disk that it shares with storage"
               .formatted(mib(segments), mib(max)));
     }
     if (free - pending < reserve) {

@@ -117,7 +117,10 @@ final class RaftLogs implements LogOpener {
    */
   private static long logBytes(JournalConfig config, FileAccess files) {
     try {
-      long disk = Math.min(files.totalBytes(config.directory()), config.limits().diskBytes());
+      long disk =
+          Math.min(
+              files.totalBytes(config.directory()),
+              config.limits().diskBytes(files, config.directory()));
       return Math.clamp(disk / LOG_PART, LOG_BYTES_MIN, LOG_BYTES_MAX);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the size of the disk", e);

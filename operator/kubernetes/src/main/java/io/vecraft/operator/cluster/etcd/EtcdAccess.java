@@ -19,6 +19,9 @@ import java.util.Optional;
  */
 public record EtcdAccess(
     List<String> endpoints, String namespace, List<String> arguments, List<Mounted> secrets) {
+  /** The name of a member within its Pod. */
+  public static final String SIDECAR = "localhost";
+
   private static final String TLS = "/etc/vecraft/etcd";
   private static final String USER = "/etc/vecraft/etcd-user";
 
@@ -31,9 +34,17 @@ public record EtcdAccess(
         .orElseGet(() -> managed(names));
   }
 
+  /** For a process beside a member: the Service lists only Pods that are ready. */
+  public static EtcdAccess ofSidecar(ClusterNames names) {
+    return managed(names, SIDECAR);
+  }
+
   static EtcdAccess managed(ClusterNames names) {
-    List<String> endpoints =
-        List.of("https://" + names.dns(names.etcdClient()) + ":" + Ports.ETCD_CLIENT);
+    return managed(names, names.dns(names.etcdClient()));
+  }
+
+  private static EtcdAccess managed(ClusterNames names, String host) {
+    List<String> endpoints = List.of("https://" + host + ":" + Ports.ETCD_CLIENT);
     List<String> arguments = arguments(endpoints, names);
     arguments.add("--etcd-ca=" + PodParts.TLS + "/ca.crt");
     arguments.add("--etcd-cert=" + PodParts.TLS + "/tls.crt");

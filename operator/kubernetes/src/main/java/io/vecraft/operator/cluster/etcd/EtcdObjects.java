@@ -4,7 +4,10 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.GatewayServiceSpec;
 import io.vecraft.crd.cluster.ManagedEtcdSpec;
@@ -14,6 +17,7 @@ import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Ports;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.cluster.pods.Networks;
 import io.vecraft.operator.cluster.pods.PodCustomization;
 import io.vecraft.operator.cluster.pods.PodParts;
@@ -21,7 +25,6 @@ import io.vecraft.operator.cluster.pods.Workloads;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
@@ -34,14 +37,40 @@ public final class EtcdObjects {
   private static final int FAILURES = 3;
   private static final int LIVE_FAILURES = 8;
 
+  private static final String SIDECAR_TLS = "etcd-member";
+
   private EtcdObjects() {}
 
   public static Stream<HasMetadata> of(
       ClusterNames names,
       ClusterSpec spec,
       ManagedEtcdSpec etcd,
+      Shape shape,
       EtcdTemplate template,
       List<PodGroup> clients) {
+    Component pods = shape.founding().etcdPods();
+    Service service =
+        Networks.service(
+            names,
+            pods,
+            names.etcdClient(),
+            GatewayServiceSpec.DEFAULT,
+            Networks.port("client", Ports.ETCD_CLIENT));
+    NetworkPolicy policy =
+        Networks.alsoFrom(
+            template.operator(),
+            Ports.ETCD_CLIENT,
+            Networks.policy(
+                names,
+                pods,
+                Networks.from(names, clients, Ports.ETCD_CLIENT),
+                Networks.from(names, List.of(pods), Ports.ETCD_CLIENT, Ports.ETCD_PEER),
+                Networks.fromAnywhere(Ports.ETCD_OPS)));
+    policy.getMetadata().setName(names.of(Component.ETCD));
+    if (pods != Component.ETCD) {
+      return Stream.of(service, policy);
+    }
+    int members = shape.etcdMembers();
     return Stream.concat(
         Stream.of(
             Networks.headless(
@@ -49,38 +78,55 @@ public final class EtcdObjects {
                 Component.ETCD,
                 Networks.port("client", Ports.ETCD_CLIENT),
                 Networks.port("peer", Ports.ETCD_PEER)),
-            Networks.service(
-                names,
-                Component.ETCD,
-                names.etcdClient(),
-                GatewayServiceSpec.DEFAULT,
-                Networks.port("client", Ports.ETCD_CLIENT)),
+            service,
             Workloads.statefulSet(
                 names,
                 Component.ETCD,
-                etcd.replicas(),
+                members,
                 etcd.volume(),
                 spec.deletionPolicy(),
                 PodCustomization.of(
                     marked(
                         PodParts.template(
-                            names, Component.ETCD, container(names, etcd), volumes(names)),
+                            names, Component.ETCD, container(names, etcd, pods), volumes(names)),
                         template),
                     Optional.ofNullable(spec.pods())
                         .map(EtcdObjects::withoutVariables)
                         .orElse(null),
                     etcd.pods())),
-            Networks.alsoFrom(
-                template.operator(),
-                Ports.ETCD_CLIENT,
-                Networks.policy(
-                    names,
-                    Component.ETCD,
-                    Networks.from(names, clients, Ports.ETCD_CLIENT),
-                    Networks.from(
-                        names, List.of(Component.ETCD), Ports.ETCD_CLIENT, Ports.ETCD_PEER),
-                    Networks.fromAnywhere(Ports.ETCD_OPS)))),
-        Networks.budget(names, Component.ETCD, etcd.replicas(), (etcd.replicas() - 1) / 2));
+            policy),
+        Networks.budget(names, Component.ETCD, members, (members - 1) / 2));
+  }
+
+  /**
+   * A Pod of the journal with a member, which starts before its process and ends after it. The
+   * member has no probe that needs a quorum, because that would hold up the process.
+   */
+  public static PodTemplateSpec asSidecar(
+      PodTemplateSpec pod, ClusterNames names, ManagedEtcdSpec etcd, EtcdTemplate template) {
+    Container member =
+        new ContainerBuilder(container(names, etcd, Component.JOURNAL))
+            .withRestartPolicy("Always")
+            .withStartupProbe(null)
+            .withReadinessProbe(null)
+            .editLivenessProbe()
+            .withInitialDelaySeconds(START_SECONDS * START_FAILURES)
+            .endLivenessProbe()
+            .editMatchingPort(port -> port.getName().equals("ops"))
+            .withName("etcd-ops")
+            .endPort()
+            .editMatchingVolumeMount(mount -> mount.getName().equals("tls"))
+            .withName(SIDECAR_TLS)
+            .endVolumeMount()
+            .build();
+    return marked(
+        new PodTemplateSpecBuilder(pod)
+            .editSpec()
+            .addToInitContainers(member)
+            .addToVolumes(PodParts.secret(SIDECAR_TLS, names.certificate(Component.ETCD)))
+            .endSpec()
+            .build(),
+        template);
   }
 
   /** Variables of the cluster are for processes of Vecraft. */
@@ -100,18 +146,23 @@ public final class EtcdObjects {
   }
 
   private static PodTemplateSpec marked(PodTemplateSpec pod, EtcdTemplate template) {
-    template
+    return template
         .trust()
-        .ifPresent(mark -> pod.getMetadata().setAnnotations(Map.of(Labels.TRUST, mark)));
-    return pod;
+        .map(mark ->
+            new PodTemplateSpecBuilder(pod)
+                .editMetadata()
+                .addToAnnotations(Labels.TRUST, mark)
+                .endMetadata()
+                .build())
+        .orElse(pod);
   }
 
   private static List<Volume> volumes(ClusterNames names) {
     return List.of(PodParts.secret("tls", names.certificate(Component.ETCD)), PodParts.scratch());
   }
 
-  private static Container container(ClusterNames names, ManagedEtcdSpec etcd) {
-    String self = "$(POD_NAME)." + names.dns(names.of(Component.ETCD));
+  private static Container container(ClusterNames names, ManagedEtcdSpec etcd, Component pods) {
+    String self = "$(POD_NAME)." + names.dns(names.of(pods));
     return PodParts.withResources(
         new ContainerBuilder()
             .withName(Component.ETCD.text())
@@ -167,14 +218,14 @@ public final class EtcdObjects {
   }
 
   /** URLs of all members for other members, by the names of their Pods. */
-  static SequencedMap<String, URI> members(ClusterNames names, ManagedEtcdSpec etcd) {
+  static SequencedMap<String, URI> members(ClusterNames names, Component pods, int count) {
     var members = new LinkedHashMap<String, URI>();
-    names.pods(Component.ETCD, etcd.replicas()).forEach(pod -> members.put(pod, peer(names, pod)));
+    names.pods(pods, count).forEach(pod -> members.put(pod, peer(names, pods, pod)));
     return members;
   }
 
   /** The URL of a member for other members. */
-  static URI peer(ClusterNames names, String pod) {
-    return URI.create("https://" + names.podDns(Component.ETCD, pod) + ":" + Ports.ETCD_PEER);
+  static URI peer(ClusterNames names, Component pods, String pod) {
+    return URI.create("https://" + names.podDns(pods, pod) + ":" + Ports.ETCD_PEER);
   }
 }

@@ -28,14 +28,20 @@ final class EtcdStart {
     this.names = names;
   }
 
+  /**
+   * What is configured.
+   *
+   * @param members so many Pods are members, the first ones
+   */
+  record Configured(MemberStart start, int members) {}
+
   /** The current value; empty in a new cluster, and in one of an earlier release. */
-  Optional<MemberStart> read() {
+  Optional<Configured> read() {
     return live()
         // That of a deleted cluster with this name may still exist.
-        .filter(found ->
-            found.getMetadata().getOwnerReferences().stream()
-                .anyMatch(owner -> owner.getUid().equals(names.uid())))
-        .map(found -> of(found.getMetadata()));
+        .filter(found -> found.hasOwnerReferenceFor(names.uid()))
+        .map(
+            found -> new Configured(of(found.getMetadata()), MemberStart.members(found.getData())));
   }
 
   /** Reads the annotation; earlier releases had it in the template of the Pods. */

@@ -3,9 +3,12 @@ package io.vecraft.operator.cluster.etcd;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.vecraft.crd.cluster.ManagedEtcdSpec;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.Ports;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.control.Identity;
+import io.vecraft.operator.engine.OpsPorts;
 import io.vecraft.operator.etcd.EtcdMembers;
 import io.vecraft.operator.etcd.MemberPlan;
 import io.vecraft.operator.etcd.MemberPod;
@@ -18,12 +21,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces a member of a managed etcd that has lost its data, as {@link MemberPlan} decides. */
+/** Replaces and adds members of a managed etcd, as {@link MemberPlan} decides. */
 public final class EtcdStep {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdStep.class);
 
   private final ClusterNames names;
-  private final ManagedEtcdSpec spec;
+  private final Component group;
+  private final int wanted;
   private final Optional<StatefulSet> set;
   private final Supplier<List<Pod>> pods;
   private final EtcdStart configured;
@@ -37,11 +41,12 @@ public final class EtcdStep {
   public EtcdStep(
       KubernetesClient client,
       ClusterNames names,
-      ManagedEtcdSpec spec,
+      Shape shape,
       Optional<StatefulSet> set,
       Supplier<List<Pod>> pods) {
     this.names = names;
-    this.spec = spec;
+    this.group = shape.founding().etcdPods();
+    this.wanted = shape.etcdMembers();
     this.set = set;
     this.pods = pods;
     this.configured = new EtcdStart(client, names);
@@ -57,53 +62,82 @@ public final class EtcdStep {
    */
   public Optional<String> run(
       EtcdMembers.Connector connector, Supplier<Identity> identity, Consumer<String> report) {
-    Optional<MemberStart> known = configured.read();
-    if (isReady() && known.filter(MemberStart.Refuse.class::isInstance).isPresent()) {
-      configure(new MemberStart.Refuse());
-      return Optional.empty();
+    Optional<EtcdStart.Configured> known = configured.read();
+    var complete = new EtcdStart.Configured(new MemberStart.Refuse(), wanted);
+    if (isReady() && known.equals(Optional.of(complete))) {
+      return configure(complete.start(), wanted, List.of());
     }
-    List<MemberPod> members = pods.get().stream().map(MemberPod::of).toList();
-    MemberStart start = start(known, members);
-    return switch (MemberPlan.of(start, spec.replicas(), members)) {
-      case MemberPlan.Nothing() -> configure(start, members);
-      case MemberPlan.Start(MemberStart next) -> configure(next, members);
-      case MemberPlan.Replace(String pod) -> {
-        LOG.info("replacing etcd member {}/{}, which has no data", names.namespace(), pod);
-        try (EtcdMembers etcd =
+    List<Pod> all = pods.get();
+    EtcdStart.Configured now = current(known, all);
+    int count = now.members();
+    List<MemberPod> members =
+        all.stream()
+            .filter(pod -> names.pods(group, count).contains(pod.getMetadata().getName()))
+            .map(this::member)
+            .toList();
+    Supplier<EtcdMembers> connection =
+        () ->
             connector.connect(
                 EtcdAccess.managed(names).endpoints().stream().map(URI::create).toList(),
-                Optional.of(identity.get()))) {
-          etcd.replace(EtcdObjects.peer(names, pod), spec.replicas());
+                Optional.of(identity.get()));
+    return switch (MemberPlan.of(now.start(), count, wanted, members)) {
+      case MemberPlan.Nothing() -> configure(now.start(), count, members);
+      case MemberPlan.Start(MemberStart next) -> configure(next, count, members);
+      case MemberPlan.Replace(String pod) -> {
+        LOG.info("replacing etcd member {}/{}, which has no data", names.namespace(), pod);
+        try (EtcdMembers etcd = connection.get()) {
+          etcd.replace(EtcdObjects.peer(names, group, pod), count);
         }
         report.accept("etcd member %s has lost its data and joins as a new member".formatted(pod));
-        yield configure(new MemberStart.Join(pod), members);
+        yield configure(new MemberStart.Join(pod), count, members);
+      }
+      case MemberPlan.Grow() -> {
+        String pod = names.pods(group, count + 1).getLast();
+        LOG.info("adding etcd member {}/{}", names.namespace(), pod);
+        try (EtcdMembers etcd = connection.get()) {
+          etcd.grow(EtcdObjects.peer(names, group, pod));
+        }
+        yield configure(new MemberStart.Learn(pod), count + 1, members);
+      }
+      case MemberPlan.Promote(String pod) -> {
+        try (EtcdMembers etcd = connection.get()) {
+          boolean votes = etcd.letVote(EtcdObjects.peer(names, group, pod));
+          yield configure(votes ? new MemberStart.Refuse() : now.start(), count, members);
+        }
       }
     };
   }
 
+  private MemberPod member(Pod pod) {
+    return group == Component.ETCD
+        ? MemberPod.of(pod)
+        : MemberPod.ofSidecar(pod, one -> OpsPorts.isEtcdReady(one, Ports.ETCD_OPS));
+  }
+
   private boolean isReady() {
     return set.map(StatefulSet::getStatus)
-        .filter(status -> Integer.valueOf(spec.replicas()).equals(status.getReadyReplicas()))
+        .filter(status -> Integer.valueOf(wanted).equals(status.getReadyReplicas()))
         .isPresent();
   }
 
   /** A set that was deleted with its Pods begins again, as the runbook describes. */
-  private MemberStart start(Optional<MemberStart> known, List<MemberPod> members) {
-    return set.isEmpty() && members.isEmpty()
-        ? new MemberStart.Create()
-        : known.orElseGet(() ->
-            set.map(s -> EtcdStart.of(s.getSpec().getTemplate().getMetadata()))
-                .orElseGet(MemberStart.Create::new));
+  private EtcdStart.Configured current(Optional<EtcdStart.Configured> known, List<Pod> all) {
+    var fresh = new EtcdStart.Configured(new MemberStart.Create(), wanted);
+    if (set.isEmpty() && all.isEmpty()) {
+      return fresh;
+    }
+    return known.orElseGet(() ->
+        set.map(live ->
+                new EtcdStart.Configured(
+                    EtcdStart.of(live.getSpec().getTemplate().getMetadata()),
+                    Math.max(1, live.getSpec().getReplicas())))
+            .orElse(fresh));
   }
 
-  private void configure(MemberStart start) {
-    configured.write(start, EtcdObjects.members(names, spec));
-  }
-
-  private Optional<String> configure(MemberStart start, List<MemberPod> members) {
-    configure(start);
+  private Optional<String> configure(MemberStart start, int count, List<MemberPod> members) {
+    configured.write(start, EtcdObjects.members(names, group, count));
     return switch (start) {
-      case MemberStart.Create() -> Optional.empty();
+      case MemberStart.Create(), MemberStart.Learn(String _) -> Optional.empty();
       case MemberStart.Refuse() ->
           members.stream().filter(MemberPod::lost).map(MemberPod::name).findFirst();
       case MemberStart.Join(String pod) -> Optional.of(pod);

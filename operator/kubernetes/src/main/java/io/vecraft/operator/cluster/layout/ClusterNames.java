@@ -54,6 +54,16 @@ public record ClusterNames(String namespace, String cluster, String uid, String 
     return cluster + "-etcd-start";
   }
 
+  /** ConfigMap with the roles of compact Pods while their cluster stops. */
+  public String stop() {
+    return cluster + "-stop";
+  }
+
+  /** The name of the storage node in a Pod of the journal. */
+  public static String storageNodeIn(String pod) {
+    return pod + "-storage";
+  }
+
   /** ConfigMap with the issuers that the gateways trust. */
   public String issuers() {
     return cluster + "-issuers";

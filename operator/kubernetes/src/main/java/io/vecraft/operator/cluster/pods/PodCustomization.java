@@ -35,18 +35,16 @@ public final class PodCustomization {
   /**
    * The template with the settings.
    *
-   * @param cluster settings of all Pods
-   * @param role settings of this role
+   * @param all settings of all Pods, then those of each role that these have
    */
-  public static PodTemplateSpec of(
-      PodTemplateSpec template, @Nullable PodSettings cluster, @Nullable PodSettings role) {
+  public static PodTemplateSpec of(PodTemplateSpec template, @Nullable PodSettings... all) {
+    List<PodSettings> given = Stream.of(all).flatMap(Stream::ofNullable).toList();
     PodTemplateSpec result = template;
-    for (PodSettings settings : Stream.of(cluster, role).flatMap(Stream::ofNullable).toList()) {
+    for (PodSettings settings : given) {
       result = with(result, settings);
     }
     boolean platform =
-        Stream.of(cluster, role)
-            .flatMap(Stream::ofNullable)
+        given.stream()
             .flatMap(settings -> Stream.ofNullable(settings.platformUser()))
             .reduce(false, (earlier, later) -> later);
     if (platform) {
@@ -82,6 +80,10 @@ public final class PodCustomization {
                 .anyMatch(own -> volume.getName().equals(FURTHER + own.name())))
         .addAllToVolumes(settings.volumes().stream().map(PodCustomization::volume).toList())
         .editFirstContainer()
+        .removeMatchingFromVolumeMounts(mount ->
+            mount.getName().startsWith(FURTHER)
+                && settings.volumeMounts().stream()
+                    .anyMatch(own -> own.getMountPath().equals(mount.getMountPath())))
         .addAllToVolumeMounts(
             settings.volumeMounts().stream()
                 .map(mount ->

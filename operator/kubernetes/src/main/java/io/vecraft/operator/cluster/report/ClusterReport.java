@@ -14,8 +14,10 @@ import io.vecraft.operator.cluster.journal.ArchiveState;
 import io.vecraft.operator.cluster.journal.PartitionLeaders;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.Founding;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Ports;
+import io.vecraft.operator.cluster.pods.PodParts;
 import io.vecraft.operator.cluster.storage.StoragePass;
 import io.vecraft.operator.control.ControllerState;
 import io.vecraft.operator.roll.RollPlan;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +142,7 @@ public final class ClusterReport {
     FOREIGN,
     RESTORE,
     ZONES,
+    TOPOLOGY,
     SECRETS,
     VOLUMES,
     ETCD,
@@ -333,6 +337,17 @@ public final class ClusterReport {
 
   private static void areas(
       VecraftCluster resource, ClusterNames names, Observed observed, Conditions areas) {
+    Founding founding =
+        Optional.ofNullable(observed.statefulSets().get(names.of(Component.JOURNAL)))
+            .flatMap(Founding::of)
+            .orElseGet(() -> Founding.of(resource.getSpec()));
+    // The journal's Pods then stand for those of every role.
+    boolean compact = founding.compact() && resource.getSpec().wantsCompact();
+    Function<Component, Area> role =
+        component ->
+            compact
+                ? stateful(names.of(Component.JOURNAL), observed)
+                : stateless(names.of(component), observed);
     String secrets = observed.problems().get(Step.SECRETS);
     areas.add(
         CERTIFICATES,
@@ -347,7 +362,7 @@ public final class ClusterReport {
                   false,
                   "ReplacingMember",
                   pod + " has lost its data and is replaced; etcd works without it"))
-          .orElseGet(() -> stateful(names.of(Component.ETCD), observed))
+          .orElseGet(() -> stateful(names.of(founding.etcdPods()), observed))
           .add("EtcdReady", areas);
     } else {
       areas.add("EtcdReady", true, "External", "etcd is external");
@@ -375,7 +390,13 @@ public final class ClusterReport {
           waiting.refused() ? "DrainRefused" : "Emptying",
           waiting.message());
     } else {
-      Area nodes = each(names, observed.storages(), observed);
+      Area nodes =
+          each(
+              names,
+              compact
+                  ? PodParts.concat(List.of(Component.JOURNAL), observed.storages())
+                  : observed.storages(),
+              observed);
       observed
           .report()
           .shards()
@@ -385,9 +406,9 @@ public final class ClusterReport {
           .orElse(nodes)
           .add("StorageReady", areas);
     }
-    stateless(names.of(Component.QUERY), observed).add("QueryReady", areas);
-    stateless(names.of(Component.GATEWAY), observed).add("GatewayReady", areas);
-    control(names.of(Component.CONTROL), observed).add("ControlReady", areas);
+    role.apply(Component.QUERY).add("QueryReady", areas);
+    role.apply(Component.GATEWAY).add("GatewayReady", areas);
+    control(role.apply(Component.CONTROL), observed).add("ControlReady", areas);
     switch (observed.roll()) {
       case RollPlan.Settled() ->
           areas.add(ROLLED_OUT, true, "Settled", "all Pods have the current settings");
@@ -469,11 +490,11 @@ public final class ClusterReport {
                 true, "Ready", each.stream().map(Area::message).collect(Collectors.joining("; "))));
   }
 
-  private static Area control(String name, Observed observed) {
+  private static Area control(Area pods, Observed observed) {
     return Optional.ofNullable(observed.problems().get(Step.CONTROL))
         .map(problem -> new Area(false, "Failed", problem))
         .or(() -> observed.control().map(c -> new Area(c.ready(), c.reason(), c.message())))
-        .orElseGet(() -> stateless(name, observed));
+        .orElse(pods);
   }
 
   private static boolean runs(@Nullable StatefulSet set) {

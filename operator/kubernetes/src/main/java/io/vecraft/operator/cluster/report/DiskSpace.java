@@ -162,6 +162,9 @@ public record DiskSpace(Level level, String message) {
   }
 
   private static String storageField(String pod, ClusterNames names) {
+    if (pod.startsWith(names.of(Component.JOURNAL) + "-")) {
+      return "journal.volume.size";
+    }
     String dedicated = names.of(Component.STORAGE) + "-";
     String set = set(pod);
     return set.startsWith(dedicated)

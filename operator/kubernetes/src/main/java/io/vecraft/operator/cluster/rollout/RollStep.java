@@ -10,6 +10,7 @@ import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Pool;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.cluster.storage.StorageSet;
 import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ public final class RollStep {
   private final KubernetesClient client;
   private final VecraftCluster cluster;
   private final ClusterNames names;
+  private final Shape shape;
   private final List<StorageSet> storage;
   private final List<PodGroup> order = new ArrayList<>();
   private final ImageTrials trials;
@@ -55,6 +58,7 @@ public final class RollStep {
       KubernetesClient client,
       VecraftCluster cluster,
       ClusterNames names,
+      Shape shape,
       List<JournalPools.Wanted> journals,
       List<StorageSet> storage,
       ImageTrials trials,
@@ -63,6 +67,7 @@ public final class RollStep {
     this.client = client;
     this.cluster = cluster;
     this.names = names;
+    this.shape = shape;
     this.storage = List.copyOf(storage);
     order.add(Component.ETCD);
     order.add(Component.JOURNAL);
@@ -189,6 +194,8 @@ public final class RollStep {
         nodes.put(
             set.part() instanceof Pool pool ? pool.name() : CaughtUp.SHARED,
             set.spec().replicas()));
+    // While the topology changes, only the nodes that stay count.
+    nodes.putIfAbsent(CaughtUp.SHARED, shape.compactStorageNodes());
     int usual = cluster.getSpec().control().shardReplicas();
     return List.of(
         new EngineGate(
@@ -202,7 +209,11 @@ public final class RollStep {
             g -> {
               var partitions = g.partitions();
               var collections = g.list();
-              return pod -> CaughtUp.problem(pod, partitions, collections, nodes, usual);
+              return pod ->
+                  Stream.of(pod, ClusterNames.storageNodeIn(pod))
+                      .flatMap(node ->
+                          CaughtUp.problem(node, partitions, collections, nodes, usual).stream())
+                      .findFirst();
             }));
   }
 }

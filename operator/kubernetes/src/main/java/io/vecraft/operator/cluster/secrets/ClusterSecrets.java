@@ -6,11 +6,14 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.common.DeletionPolicy;
+import io.vecraft.operator.cluster.etcd.EtcdAccess;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.JournalPool;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.pki.Authority;
 import io.vecraft.operator.pki.KeyAndCertificate;
 import io.vecraft.operator.pki.Pem;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +56,7 @@ public final class ClusterSecrets {
 
   private final ClusterNames names;
   private final ClusterSpec spec;
+  private final Shape shape;
   private final List<JournalPool> pools;
   private final Clock clock;
 
@@ -61,7 +66,8 @@ public final class ClusterSecrets {
    * @param pools whose journal nodes have the journal's certificate
    */
   public ClusterSecrets(
-      ClusterNames names, ClusterSpec spec, List<JournalPool> pools, Clock clock) {
+      ClusterNames names, ClusterSpec spec, Shape shape, List<JournalPool> pools, Clock clock) {
+    this.shape = shape;
     this.names = names;
     this.spec = spec;
     this.pools = List.copyOf(pools);
@@ -85,10 +91,7 @@ public final class ClusterSecrets {
       if (component != Component.ETCD || spec.etcd().managed() != null) {
         all.add(
             new Wanted(
-                names.certificate(component),
-                component,
-                Authority.Use.process(component.role()),
-                dnsNames(component)));
+                names.certificate(component), component, use(component), dnsNames(component)));
       }
     }
     spec.gateway()
@@ -102,6 +105,13 @@ public final class ClusterSecrets {
                     Authority.Use.PUBLIC_SERVER,
                     publicNames(tls.names()))));
     return List.copyOf(all);
+  }
+
+  /** The certificate has a role before a Pod starts it, and until the last one has ended it. */
+  private Authority.Use use(Component component) {
+    return component == Component.JOURNAL && shape.shared() != Shape.Shared.NO
+        ? new Authority.Use(EnumSet.complementOf(EnumSet.of(ProcessRole.ETCD)))
+        : Authority.Use.process(component.role());
   }
 
   /** All names of the gateways' Service, and additional ones. */
@@ -286,14 +296,15 @@ public final class ClusterSecrets {
     switch (component) {
       case ETCD -> {
         dns.add(names.dns(names.etcdClient()));
-        var managed = spec.etcd().managed();
-        if (managed != null) {
-          // Each name, because etcd resolves the names of peers and does not support wildcards
-          // here.
-          names.pods(component, managed.replicas()).stream()
-              .map(pod -> names.podDns(component, pod))
-              .forEach(dns::add);
+        boolean compact = shape.founding().compact();
+        if (compact) {
+          dns.add(EtcdAccess.SIDECAR);
         }
+        // Each name, because etcd resolves the names of peers and does not support wildcards here.
+        Component pods = shape.founding().etcdPods();
+        names.pods(pods, compact ? Shape.JOURNAL_NODES_MAX : shape.etcdMembers()).stream()
+            .map(pod -> names.podDns(pods, pod))
+            .forEach(dns::add);
       }
       case JOURNAL -> {
         dns.add("*." + names.dns(names.of(component)));

@@ -1,8 +1,8 @@
 package io.vecraft.operator.cluster.storage;
 
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.vecraft.crd.cluster.StorageSpec;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Java heap of a storage node. Replicas are outside of it, so it grows slower than the node.
@@ -15,8 +15,8 @@ public final class StorageHeap {
   private StorageHeap() {}
 
   /** Its part of the container's memory. */
-  public static int percent(StorageSpec spec) {
-    return Optional.ofNullable(spec.resources())
+  public static int percent(@Nullable ResourceRequirements resources) {
+    return Optional.ofNullable(resources)
         .map(ResourceRequirements::getLimits)
         .map(limits -> limits.get("memory"))
         .map(memory -> Math.round(100 * USUAL_BYTES / memory.getNumericalAmount().doubleValue()))

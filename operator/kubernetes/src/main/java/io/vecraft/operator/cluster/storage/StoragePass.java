@@ -6,8 +6,9 @@ import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
-import io.vecraft.operator.cluster.layout.Pool;
+import io.vecraft.operator.cluster.layout.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,8 @@ public final class StoragePass {
   private final Map<String, StatefulSet> sets;
   private final Consumer<String> report;
   private final List<StorageSet> wanted;
-  private final List<Pool> left;
+  private final List<PodGroup> left;
+  private final Shape shape;
   private final List<String> waiting = new ArrayList<>();
   private boolean refused;
 
@@ -63,15 +65,24 @@ public final class StoragePass {
       Map<String, StatefulSet> sets,
       Stream<Collection> collections,
       StorageGrowth growth,
+      Shape shape,
       Consumer<String> report) {
+    this.shape = shape;
     this.client = client;
     this.cluster = cluster;
     this.names = names;
     this.sets = sets;
     this.report = report;
     this.wanted =
-        StorageSet.of(cluster, collections).stream().map(set -> grown(set, growth)).toList();
-    this.left = StorageSet.left(sets.values().stream(), wanted);
+        StorageSet.of(cluster, collections).stream()
+            .filter(set -> shape.separate() || set.part() != Component.STORAGE)
+            .map(set -> grown(set, growth))
+            .toList();
+    Stream<PodGroup> merged =
+        Stream.<PodGroup>of(Component.STORAGE)
+            .filter(part -> !shape.separate() && sets.containsKey(names.of(part)));
+    this.left =
+        Stream.concat(merged, StorageSet.left(sets.values().stream(), wanted).stream()).toList();
   }
 
   /** The set with the nodes that it has or gets beyond its {@code replicas}. */
@@ -88,8 +99,8 @@ public final class StoragePass {
     return wanted;
   }
 
-  /** Pools that are being drained. */
-  public List<Pool> left() {
+  /** Sets that are being drained. */
+  public List<PodGroup> left() {
     return left;
   }
 
@@ -115,7 +126,7 @@ public final class StoragePass {
       planned.add(
           new StorageSet.Planned(set, plan, Optional.ofNullable(sets.get(names.of(set.part())))));
     }
-    for (Pool pool : left) {
+    for (PodGroup pool : left) {
       attempt.run(() -> waiting.add(remove(pool)));
     }
     return List.copyOf(planned);
@@ -152,6 +163,7 @@ public final class StoragePass {
   }
 
   private StorageStep step(PodGroup part, int nodes, int kept) {
-    return new StorageStep(client, cluster, names, part, nodes, kept, report);
+    int elsewhere = part == Component.STORAGE && !shape.separate() ? shape.journalNodes() : 0;
+    return new StorageStep(client, cluster, names, part, nodes, kept, elsewhere, report);
   }
 }

@@ -1,6 +1,5 @@
 package io.vecraft.operator.cluster.storage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -17,7 +16,6 @@ import io.vecraft.operator.engine.Gateways;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -33,6 +31,7 @@ final class StorageStep {
   private final PodGroup part;
   private final int wanted;
   private final int kept;
+  private final int elsewhere;
   private final Consumer<String> report;
 
   /**
@@ -41,6 +40,7 @@ final class StorageStep {
    * @param part Pods of the set
    * @param wanted desired number of nodes
    * @param kept so many existing nodes stay, even beyond that number
+   * @param elsewhere nodes of the same pool in other Pods
    * @param report receives a description of each completed action
    */
   StorageStep(
@@ -50,6 +50,7 @@ final class StorageStep {
       PodGroup part,
       int wanted,
       int kept,
+      int elsewhere,
       Consumer<String> report) {
     this.client = client;
     this.cluster = cluster;
@@ -57,6 +58,7 @@ final class StorageStep {
     this.part = part;
     this.wanted = wanted;
     this.kept = kept;
+    this.elsewhere = elsewhere;
     this.report = report;
   }
 
@@ -156,11 +158,7 @@ final class StorageStep {
 
     @Override
     public Map<String, Long> leaving() throws GatewayException {
-      Map<String, Long> left = new TreeMap<>();
-      for (JsonNode node : gateway().cluster().path("leaving")) {
-        left.put(node.path("node").asText(), node.path("replicas_left").asLong());
-      }
-      return left;
+      return gateway().leaving();
     }
 
     @Override
@@ -174,20 +172,12 @@ final class StorageStep {
       return known;
     }
 
-    /**
-     * The default number of replicas is limited by that of the nodes; one that a collection names
-     * is not.
-     */
     private boolean mayLoseReplicas() throws GatewayException {
       String pool = part instanceof Pool own ? own.name() : CaughtUp.SHARED;
       return part.component() == Component.STORAGE
-          && wanted > 0
-          && wanted < cluster.getSpec().control().shardReplicas()
           && gateway()
-              .list()
-              .valueStream()
-              .filter(one -> one.path("pool").asText(CaughtUp.SHARED).equals(pool))
-              .allMatch(one -> one.path("replicas").asInt() <= wanted);
+              .mayLoseReplicas(
+                  pool, wanted + elsewhere, cluster.getSpec().control().shardReplicas());
     }
 
     @Override

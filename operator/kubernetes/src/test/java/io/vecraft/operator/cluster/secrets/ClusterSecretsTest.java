@@ -10,6 +10,7 @@ import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.JournalPool;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets.Trust;
 import io.vecraft.operator.pki.Authority;
 import io.vecraft.operator.pki.Pem;
@@ -41,6 +42,7 @@ class ClusterSecretsTest {
     return new ClusterSecrets(
         ClusterNames.of(cluster, "cluster.local"),
         cluster.getSpec(),
+        Shape.of(cluster.getSpec()),
         List.of(new JournalPool(4)),
         Clock.fixed(now, ZoneOffset.UTC));
   }

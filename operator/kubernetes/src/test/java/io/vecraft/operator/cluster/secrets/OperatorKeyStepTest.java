@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.cluster.FakeKubernetes;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Shape;
 import io.vecraft.operator.engine.Gateways;
 import java.io.IOException;
 import java.time.Clock;
@@ -40,7 +41,8 @@ class OperatorKeyStepTest {
   private final OperatorKeyStep step =
       new OperatorKeyStep(
           kubernetes.client(),
-          new ClusterSecrets(names, cluster.getSpec(), List.of(), Clock.systemUTC()),
+          new ClusterSecrets(
+              names, cluster.getSpec(), Shape.of(cluster.getSpec()), List.of(), Clock.systemUTC()),
           names,
           (reason, text) -> done.add(text));
 

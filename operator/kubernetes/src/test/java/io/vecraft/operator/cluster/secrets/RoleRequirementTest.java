@@ -43,7 +43,7 @@ class RoleRequirementTest {
   private static Optional<Secret> issued(boolean withRole) {
     ClusterSecrets.Wanted wanted =
         SECRETS.certificates().stream()
-            .filter(w -> w.use().role().isPresent() == withRole)
+            .filter(w -> w.use().isForProcesses() == withRole)
             .findFirst()
             .orElseThrow();
     assertThat(wanted.use().equals(Authority.Use.PUBLIC_SERVER)).isNotEqualTo(withRole);

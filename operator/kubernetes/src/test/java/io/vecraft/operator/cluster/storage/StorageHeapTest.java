@@ -15,6 +15,6 @@ class StorageHeapTest {
   void aLargeNodeKeepsItsMemoryForReplicas(String limit, int percent) {
     var resources = new ResourceRequirementsBuilder().addToLimits("memory", new Quantity(limit));
     var spec = new StorageSpec(1, VolumeSpec.DEFAULT, resources.build(), null);
-    assertThat(StorageHeap.percent(spec)).isEqualTo(percent);
+    assertThat(StorageHeap.percent(spec.resources())).isEqualTo(percent);
   }
 }

@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
+import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.JournalLayout;
@@ -50,12 +51,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A journal node as a process of its own: a replica of every partition, and a member of the clock
- * group.
+ * Makes a process a journal node: a replica of every partition, and a member of the clock group.
  *
  * <p>The first one to start makes the cluster's record; the others find it and must have been told
  * the same members. How often a node has begun with nothing is remembered in the metadata store:
@@ -63,17 +64,11 @@ import org.slf4j.LoggerFactory;
  * else then, with another id, and waits until control puts it in the place of who it was; so does a
  * spare, which is not among the members. A node of another pool is a {@link PoolJournal}.
  */
-public final class JournalProcess implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalProcess.class);
+public final class JournalRole {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalRole.class);
   private static final long FIRST_EPOCH = 1;
 
-  private final Node node;
-  private final HostAndPort address;
-
-  private JournalProcess(Node node, HostAndPort address) {
-    this.node = node;
-    this.address = address;
-  }
+  private JournalRole() {}
 
   /**
    * How it keeps the journal.
@@ -82,6 +77,8 @@ public final class JournalProcess implements AutoCloseable {
    * @param pool whose partitions it has replicas of; in the shared pool it has those of the others,
    *     and is or can become a member of the clock group
    * @param members the journal nodes that the cluster is made with; only another pool needs none
+   * @param join where further members may be; with any, a node that is not among the members asks
+   *     to become a further one
    * @param raft where this one replicates; empty: as the members say
    * @param dataPartitions of a new cluster
    * @param electionTimeout a follower that hears nothing stands for election after this long to
@@ -100,6 +97,7 @@ public final class JournalProcess implements AutoCloseable {
       Path directory,
       String pool,
       Optional<JournalMembers> members,
+      List<HostAndPort> join,
       Optional<HostAndPort> raft,
       int dataPartitions,
       Duration electionTimeout,
@@ -122,6 +120,9 @@ public final class JournalProcess implements AutoCloseable {
         throw new IllegalArgumentException(
             "--members says which journal nodes the cluster is made with");
       }
+      if (!join.isEmpty() && !pool.equals(NodePool.SHARED)) {
+        throw new IllegalArgumentException("--join is for nodes of the shared pool");
+      }
       if (raft.isEmpty() && !pool.equals(NodePool.SHARED)) {
         throw new IllegalArgumentException("--raft says where a node of a pool replicates");
       }
@@ -129,10 +130,18 @@ public final class JournalProcess implements AutoCloseable {
       archive = archive.map(own -> own.withSource(source));
     }
 
-    JournalConfig journal(Partitions partitions) {
-      return EngineConfigs.journal(directory, partitions, limits, bytesMax)
-          .withSegmentBytes(segmentBytes)
-          .withSpace(space);
+    JournalConfig journal(Node node, Partitions partitions) {
+      JournalConfig config =
+          EngineConfigs.journal(
+                  directory,
+                  partitions,
+                  node.sharesHeapWithJournal() ? SharedLimits.ofProcess().journal(limits) : limits,
+                  bytesMax)
+              .withSegmentBytes(segmentBytes)
+              .withSpace(space);
+      return node.roles().storage().isPresent()
+          ? config.withLimits(config.limits().withDiskParts(SharedLimits.DISK_PARTS))
+          : config;
     }
 
     JournalMembers requireMembers() {
@@ -143,35 +152,31 @@ public final class JournalProcess implements AutoCloseable {
   /**
    * Starts it; returns once it takes part, or waits to be given what it lacks. One whose data is
    * damaged begins with nothing, if the others can do without ({@link DamagedJournal}).
+   *
+   * @param opener opens the node, which happens again after such a failure
    */
-  public static JournalProcess start(NodeSettings common, Settings settings) {
+  static Node start(Supplier<Node> opener, Settings settings) {
     var damaged = new DamagedJournal(directory(settings.directory()));
     damaged.complete();
     boolean before = ClusterIdentity.read(settings.directory()).isPresent();
     try {
-      return open(common, settings);
+      return open(opener.get(), settings);
     } catch (VecraftException e) {
       if (e.code() != ErrorCode.DATA_DAMAGED || !before) {
         throw e;
       }
-      damaged.setAside(common, e);
-      return open(common, settings);
+      damaged.setAside(opener, e);
+      return open(opener.get(), settings);
     }
   }
 
-  private static JournalProcess open(NodeSettings common, Settings settings) {
-    Node node = Node.open("journal", common);
-    try {
-      return settings.pool().equals(NodePool.SHARED)
-          ? assemble(node, settings)
-          : new JournalProcess(node, PoolJournal.assemble(node, settings));
-    } catch (RuntimeException | Error e) {
-      node.close();
-      throw e;
-    }
+  private static Node open(Node node, Settings settings) {
+    return settings.pool().equals(NodePool.SHARED)
+        ? node.assembled(_ -> assemble(node, settings))
+        : node.assembled(_ -> PoolJournal.assemble(node, settings));
   }
 
-  static JournalProcess assemble(Node node, Settings settings) {
+  private static void assemble(Node node, Settings settings) {
     Path directory = settings.directory();
     Optional<ClusterIdentity> own = ClusterIdentity.read(directory);
     ClusterRecord cluster = establish(node, settings, own);
@@ -183,7 +188,8 @@ public final class JournalProcess implements AutoCloseable {
     if (own.isEmpty() && member.epoch() == 0 && isFirst(cluster, id)) {
       member.install(cluster.getClockEpoch(), RestoredCluster.floor(cluster)).join();
     }
-    InternalServer server = node.serve(List.of(new GrpcClockService(member)));
+    InternalServer server = node.server();
+    server.add(new GrpcClockService(member));
     var clock =
         new QuorumClock(
             group(node, JournalLayout.of(cluster).shared(), member),
@@ -195,7 +201,7 @@ public final class JournalProcess implements AutoCloseable {
         ReplicaSetup.config(
             node.settings(), settings, self, members.raft(), ReplicaSetup.identity(cluster));
     JournalConfig config =
-        FixedDedup.apply(settings.journal(partitions), node.meta(), isNamed(cluster, id));
+        FixedDedup.apply(settings.journal(node, partitions), node.meta(), isNamed(cluster, id));
     if (own.isEmpty() && isFirst(cluster, id)) {
       RestoredCluster.write(node, cluster, settings, config, replica);
     }
@@ -208,7 +214,7 @@ public final class JournalProcess implements AutoCloseable {
             new JournalGroups.Listener() {
               @Override
               public void group(JournalGroup group) {
-                clock.expect(JournalProcess.group(node, group, member));
+                clock.expect(JournalRole.group(node, group, member));
                 place.told(group);
                 maker.group(group);
               }
@@ -244,26 +250,23 @@ public final class JournalProcess implements AutoCloseable {
     // Without its registration, writes would not reach it until another node leads.
     node.beforeLeaving(journal::handOver);
     ProcessMetrics.journalNode(node.metrics(), journal, clock);
-    node.serveOps(List.of(ReplicaSetup.led(journal), ReplicaSetup.caughtUp(journal)));
-    HostAndPort address = node.settings().advertise(server.port());
+    node.report(
+        ProcessRole.JOURNAL, List.of(ReplicaSetup.led(journal), ReplicaSetup.caughtUp(journal)));
+
     place.registered(
         node.register(
-            address, NodeRegistration.newBuilder().setReplica(id).setRaftAddress(self.address())));
+            ProcessRole.JOURNAL,
+            node.address(),
+            NodeRegistration.newBuilder()
+                .setReplica(id)
+                .setRaftAddress(self.address())
+                .setJoins(!settings.join().isEmpty())));
     ArchiveApi archive =
         NodeArchive.start(
-            node,
-            settings,
-            journal,
-            claimed,
-            new NodeArchive.Origin(cluster, origin::follow),
-            () ->
-                node.add(
-                    JournalConnection.open(
-                        cluster, node.channels(), node.settings().maxClockOffset())));
+            node, settings, journal, claimed, new NodeArchive.Origin(cluster, origin::follow));
     // After the archive: until then the journal does not know what is unarchived.
     server.add(new GrpcJournalCleaning(node.add(journal.cleaner())));
     server.add(new GrpcArchiveService(archive, () -> journal.leads(Partitions.SYSTEM)));
-    return new JournalProcess(node, address);
   }
 
   private static boolean isNamed(ClusterRecord cluster, String id) {
@@ -314,7 +317,14 @@ public final class JournalProcess implements AutoCloseable {
   private static ClusterRecord establish(
       Node node, Settings settings, Optional<ClusterIdentity> own) {
     if (own.isEmpty()) {
-      LostMetadata.awaitRecord(node, settings.requireMembers());
+      boolean joins =
+          !settings.join().isEmpty()
+              && settings.requireMembers().raftAddress(node.settings().name()).isEmpty();
+      if (joins) {
+        // The record is never made by a node that joins.
+        var _ = node.awaitCluster();
+      }
+      LostMetadata.awaitRecord(node, settings.requireMembers(), settings.join());
     }
     Optional<RestoredCluster.Chosen> restore =
         own.isPresent() ? Optional.empty() : RestoredCluster.chosen(node, settings);
@@ -365,16 +375,5 @@ public final class JournalProcess implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make " + path, e);
     }
-  }
-
-  /** Where the others find it. */
-  public HostAndPort address() {
-    return address;
-  }
-
-  /** Leaves the cluster, lets calls end, makes everything durable. Idempotent. */
-  @Override
-  public void close() {
-    node.close();
   }
 }

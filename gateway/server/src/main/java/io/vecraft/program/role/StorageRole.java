@@ -3,11 +3,9 @@ package io.vecraft.program.role;
 import com.google.common.base.Suppliers;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.common.rpc.HostAndPort;
-import io.vecraft.common.rpc.InternalServer;
+import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.admin.Health;
-import io.vecraft.edge.metrics.LoadMetrics;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.archive.Archive;
@@ -40,21 +38,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * A storage node as a process of its own. It has replicas of the shards that SYSTEM places on it.
- */
-public final class StorageProcess implements AutoCloseable {
-  private final Node node;
-  private final HostAndPort address;
-
-  private StorageProcess(Node node, HostAndPort address) {
-    this.node = node;
-    this.address = address;
-  }
+/** Makes a process a storage node. It has replicas of the shards that SYSTEM places on it. */
+public final class StorageRole {
+  private StorageRole() {}
 
   /**
    * How it stores.
    *
+   * @param name of the storage node
    * @param directory where its checkpoints are, made when absent
    * @param pool whose collections it has replicas of
    * @param checkpointInterval how often what has changed is written
@@ -65,6 +56,7 @@ public final class StorageProcess implements AutoCloseable {
    * @param limits those that are not at their defaults
    */
   public record Settings(
+      String name,
       Path directory,
       String pool,
       Duration checkpointInterval,
@@ -74,6 +66,11 @@ public final class StorageProcess implements AutoCloseable {
       Duration warmUp,
       Map<EngineLimit, Long> limits) {
     public Settings {
+      if (!NodeSettings.isName(name)) {
+        throw new IllegalArgumentException(
+            "--name is too long: the name of the storage node, %s, has more than 63 characters"
+                .formatted(name));
+      }
       if (warmUp.isNegative()) {
         throw new IllegalArgumentException("--warm-up-s must be at least 0");
       }
@@ -90,23 +87,11 @@ public final class StorageProcess implements AutoCloseable {
   }
 
   /** Starts it; returns once it serves reads, which say so until it has caught up. */
-  public static StorageProcess start(NodeSettings common, Settings settings) {
-    Node node = Node.open("storage", common);
-    try {
-      return assemble(node, settings);
-    } catch (RuntimeException | Error e) {
-      node.close();
-      throw e;
-    }
-  }
-
-  private static StorageProcess assemble(Node node, Settings settings) {
-    ClusterRecord cluster = node.awaitCluster();
-    JournalConnection journal =
-        node.add(
-            JournalConnection.open(cluster, node.channels(), node.settings().maxClockOffset()));
-    var clock = new SamplingClock(journal.clock());
-    StorageNodes others = node.add(StorageNodes.others(node));
+  static void start(Node node, Settings settings) {
+    ClusterRecord cluster = node.cluster().record();
+    JournalConnection journal = node.cluster().journal();
+    SamplingClock clock = node.cluster().clock();
+    StorageNodes nodes = node.cluster().storage();
     // Opened when it is needed, and once.
     Optional<Supplier<ClusterArchive>> archive =
         settings.archive().map(a -> Suppliers.memoize(() -> a.of(cluster)));
@@ -116,7 +101,7 @@ public final class StorageProcess implements AutoCloseable {
                     .archive()
                     .flatMap(a ->
                         a.checkpoints()
-                            .uploads(archive.orElseThrow(), others::now, node.metrics())),
+                            .uploads(archive.orElseThrow(), nodes::others, node.metrics())),
                 settings
                     .restored()
                     .filter(source -> cluster.hasRestored() && source.checkpoints().areUsed())
@@ -125,15 +110,15 @@ public final class StorageProcess implements AutoCloseable {
             .restoredAt(cluster.getRestored().getStamp());
     StorageConfig config =
         StorageConfig.of(
-                node.settings().name(),
+                settings.name(),
                 directory(settings.directory()),
                 journal.made(),
-                StorageProcess::endProcess)
+                StorageRole::endProcess)
             .withCheckpointInterval(settings.checkpointInterval())
             .withCompaction(settings.compaction())
             .withIdleClose(Duration.ZERO)
-            .withOthers(others::now)
-            .withPeers(others::checkpoints)
+            .withOthers(nodes::others)
+            .withPeers(nodes::checkpoints)
             .withArchiving(archiving)
             .withArchived(archived(settings, cluster, journal.journal(), archive))
             .withResources(
@@ -152,28 +137,31 @@ public final class StorageProcess implements AutoCloseable {
     storage.checkpointAtClose();
     // Before the port is open: no reader may take a replica for current until then.
     ReplayStatus replay =
-        node.add(ReplayStatus.start(storage, clock, settings.warmUp(), others::now));
-    var service = new GrpcStorageService(storage, StorageRpcSettings.defaults());
+        node.add(
+            ReplayStatus.start(
+                storage, clock, settings.warmUp(), nodes::others, node.roles().areSeveral()));
+    nodes.add(storage);
+    var service = new GrpcStorageService(storage, StorageRpcSettings.defaults(), node.admission());
     var placement = new GrpcPlacementService(storage, StorageRpcSettings.defaults());
-    InternalServer server = node.serve(List.of(service, placement));
+    node.serve(List.of(service, placement), service::inFlight);
     // Closed before the server, which else waits for watches that never end.
     node.add(service);
     ProcessMetrics.storageNode(node.metrics(), storage);
-    LoadMetrics.register(node.metrics(), service.admission());
-    node.serveOps(
+    node.report(
+        ProcessRole.STORAGE,
         List.of(
             new Health.Check("restore", storage.restored()::progress),
             new Health.Check("restore_failure", storage.restored()::failure),
-            replay.check(),
-            new Health.Check(
-                "replicas",
-                () ->
-                    storage.stats().stream()
-                        .flatMap(stats -> stats.damage().stream())
-                        .findFirst())));
-    HostAndPort address = node.settings().advertise(server.port());
-    node.register(address, NodeRegistration.newBuilder().setPool(NodePool.stored(settings.pool())));
-    return new StorageProcess(node, address);
+            replay.check()),
+        new Health.Check(
+            "replicas",
+            () -> storage.stats().stream().flatMap(stats -> stats.damage().stream()).findFirst()));
+    node.register(
+        ProcessRole.STORAGE,
+        node.address(),
+        NodeRegistration.newBuilder()
+            .setName(settings.name())
+            .setPool(NodePool.stored(settings.pool())));
   }
 
   /** The source of a restore comes first, because the cluster's own archive begins only later. */
@@ -212,16 +200,5 @@ public final class StorageProcess implements AutoCloseable {
 
   private static void endProcess(Throwable cause) {
     Threads.halt("the storage node has failed", cause);
-  }
-
-  /** Where the others find it. */
-  public HostAndPort address() {
-    return address;
-  }
-
-  /** Leaves the cluster, lets calls end, makes everything durable. Idempotent. */
-  @Override
-  public void close() {
-    node.close();
   }
 }

@@ -1,0 +1,87 @@
+package io.vecraft.operator.cluster.layout;
+
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.vecraft.crd.cluster.ClusterSpec;
+import java.util.Optional;
+
+/**
+ * Which Pods a cluster has in one pass. While it changes its topology, the roles run both in the
+ * journal's Pods and in their own.
+ *
+ * @param journalNodes never fewer than there were
+ * @param etcdMembers of a managed etcd, which likewise never shrinks
+ * @param shared the roles of the journal's Pods
+ * @param separate whether storage, query, gateway and control have their own Pods
+ * @param trial whether a cluster without such Pods has one to try an image
+ * @param growing whether further journal nodes, or their shards, still lack replicas
+ * @param keptResources those that the journal's Pods keep until they have given up the other roles
+ */
+public record Shape(
+    Founding founding,
+    int journalNodes,
+    int etcdMembers,
+    Shared shared,
+    boolean separate,
+    boolean trial,
+    boolean growing,
+    Optional<ResourceRequirements> keptResources) {
+
+  /** The most journal nodes that a cluster can have. */
+  public static final int JOURNAL_NODES_MAX = 5;
+
+  /** Whether the journal's Pods have the other roles too. */
+  public enum Shared {
+    NO,
+    /** New Pods do not, but some of the present ones may. */
+    ENDING,
+    YES
+  }
+
+  /** Of a new cluster. */
+  public static Shape of(ClusterSpec spec) {
+    Founding founding = Founding.of(spec);
+    return new Shape(
+        founding,
+        founding.members(),
+        founding.compact() ? founding.members() : spec.etcd().members(),
+        founding.compact() ? Shared.YES : Shared.NO,
+        !founding.compact(),
+        false,
+        false,
+        Optional.empty());
+  }
+
+  /** Whether new Pods of the journal get all roles. */
+  public boolean hasAllRoles() {
+    return shared == Shared.YES;
+  }
+
+  /** The storage nodes in the journal's Pods. */
+  public int compactStorageNodes() {
+    return hasAllRoles() ? journalNodes : 0;
+  }
+
+  /** Once the storage nodes in the journal's Pods are empty. */
+  public Shape separated() {
+    return new Shape(
+        founding,
+        journalNodes,
+        etcdMembers,
+        Shared.ENDING,
+        separate,
+        trial,
+        growing,
+        Optional.empty());
+  }
+
+  /** Once the journal's Pods can do the work of the others. */
+  public Shape merged() {
+    return new Shape(
+        founding, journalNodes, etcdMembers, shared, false, trial, growing, keptResources);
+  }
+
+  public Shape grown() {
+    return new Shape(
+        founding, journalNodes, etcdMembers, shared, separate, trial, false, keptResources);
+  }
+}

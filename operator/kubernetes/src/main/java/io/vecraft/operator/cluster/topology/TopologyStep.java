@@ -1,0 +1,240 @@
+package io.vecraft.operator.cluster.topology;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.vecraft.crd.cluster.ClusterSpec;
+import io.vecraft.crd.cluster.ControlHost;
+import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.Founding;
+import io.vecraft.operator.cluster.layout.Shape;
+import io.vecraft.operator.cluster.report.Finding;
+import io.vecraft.operator.cluster.rollout.RollStep;
+import io.vecraft.operator.engine.CaughtUp;
+import io.vecraft.operator.engine.Gateway;
+import io.vecraft.operator.engine.GatewayException;
+import io.vecraft.operator.engine.Gateways;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Changes the topology of a cluster that serves, so that a role always runs in its new place before
+ * it ends in the former one. For one pass.
+ *
+ * <ul>
+ *   <li>To separate the roles, their own Pods become ready, the storage nodes in the journal's Pods
+ *       are drained, and those Pods are rolled to the role journal.
+ *   <li>To merge them, the journal's Pods are rolled to all roles, the Deployments are deleted, and
+ *       the separate storage nodes are drained like an unused pool.
+ *   <li>The journal grows by itself once its further Pods run. This step only waits for that.
+ * </ul>
+ */
+public final class TopologyStep {
+  private static final String CONDITION = "TopologyReady";
+
+  private final KubernetesClient client;
+  private final VecraftCluster cluster;
+  private final ClusterSpec spec;
+  private final ClusterNames names;
+  private final ObservedShape observed;
+  private final List<Finding> findings;
+  private Shape shape;
+
+  /**
+   * @param shape as it was observed
+   * @param findings receives what the step waits for
+   */
+  public TopologyStep(
+      KubernetesClient client,
+      VecraftCluster cluster,
+      ObservedShape observed,
+      Shape shape,
+      List<Finding> findings) {
+    this.client = client;
+    this.cluster = cluster;
+    this.spec = cluster.getSpec();
+    this.names = observed.names();
+    this.observed = observed;
+    this.shape = shape;
+    this.findings = findings;
+  }
+
+  /** What the resource asks for, and the cluster cannot become. */
+  public static List<String> kept(ClusterSpec spec, Shape shape) {
+    var kept = new ArrayList<String>();
+    if (spec.wantsCompact() && !shape.founding().compact()) {
+      kept.add("the roles stay separate, as they were created; a restore makes a compact cluster");
+    }
+    if (shape.journalNodes() > spec.journal().replicas()) {
+      kept.add("the journal keeps its %d nodes".formatted(shape.journalNodes()));
+    }
+    if (!shape.founding().compact() && shape.etcdMembers() > spec.etcd().members()) {
+      kept.add("etcd keeps its %d members".formatted(shape.etcdMembers()));
+    }
+    return kept;
+  }
+
+  /** Returns the shape that the cluster is to have now. */
+  public Shape run() {
+    if (shape.journalNodes() > shape.founding().members()) {
+      recordFounding();
+    }
+    if (shape.growing()) {
+      attempt("Growing", this::grow);
+    } else if (shape.founding().compact() && spec.wantsCompact()) {
+      attempt("Merging", this::merge);
+    } else if (shape.hasAllRoles()) {
+      attempt("Separating", this::separate);
+    }
+    return shape;
+  }
+
+  /** A change, which returns what it waits for. */
+  private interface Change {
+    Optional<String> advance() throws GatewayException;
+  }
+
+  private void attempt(String reason, Change change) {
+    Optional<String> waiting;
+    try {
+      waiting = change.advance();
+    } catch (GatewayException e) {
+      findings.add(
+          new Finding(
+              CONDITION,
+              false,
+              e.isTransient() ? reason : "DrainRefused",
+              String.valueOf(e.getMessage())));
+      return;
+    }
+    waiting.ifPresent(message -> findings.add(new Finding(CONDITION, false, reason, message)));
+  }
+
+  /** The resource no longer tells how many members there were at first. */
+  private void recordFounding() {
+    for (PersistentVolumeClaim claim : observed.journalClaims()) {
+      if (Founding.recordedIn(claim).isEmpty()) {
+        client
+            .resource(claim)
+            .patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                client
+                    .getKubernetesSerialization()
+                    .asJson(
+                        Map.of("metadata", Map.of("annotations", shape.founding().annotations()))));
+      }
+    }
+  }
+
+  /** A further Pod is ready once it has a replica of every partition. */
+  private Optional<String> grow() throws GatewayException {
+    if (ready(Component.JOURNAL) < shape.journalNodes()) {
+      return Optional.of("the journal grows to %d nodes".formatted(shape.journalNodes()));
+    }
+    if (!shape.separate()) {
+      Gateway gateway = gateway();
+      JsonNode partitions = gateway.partitions();
+      JsonNode collections = gateway.list();
+      Map<String, Integer> nodes = Map.of(CaughtUp.SHARED, shape.journalNodes());
+      for (String node : storageNodes()) {
+        Optional<String> problem =
+            CaughtUp.problem(node, partitions, collections, nodes, spec.control().shardReplicas());
+        if (problem.isPresent()) {
+          return problem;
+        }
+      }
+    }
+    shape = shape.grown();
+    return Optional.empty();
+  }
+
+  private Optional<String> separate() throws GatewayException {
+    if (ready(Component.STORAGE) < spec.storage().replicas()
+        || !Stream.of(Component.QUERY, Component.GATEWAY).allMatch(this::runs)
+        || !(runs(Component.CONTROL) || spec.control().host() == ControlHost.OPERATOR)) {
+      return Optional.of("the separate Pods are not ready yet");
+    }
+    Gateway gateway = gateway();
+    Map<String, Long> left = new HashMap<>(gateway.leaving());
+    for (String node : storageNodes()) {
+      if (!left.containsKey(node)) {
+        boolean forced =
+            gateway.mayLoseReplicas(
+                CaughtUp.SHARED, spec.storage().replicas(), spec.control().shardReplicas());
+        left.put(node, gateway.leave(node, forced) ? -1L : 0L);
+      }
+    }
+    for (String node : storageNodes()) {
+      if (left.getOrDefault(node, 0L) != 0) {
+        return Optional.of("the replicas of %s move to the separate storage nodes".formatted(node));
+      }
+    }
+    shape = shape.separated();
+    return Optional.of("the journal's Pods give up the other roles");
+  }
+
+  private Optional<String> merge() throws GatewayException {
+    if (shape.separate()) {
+      Gateway gateway = gateway();
+      Map<String, Long> leaving = gateway.leaving();
+      for (String node : storageNodes()) {
+        if (leaving.containsKey(node)) {
+          gateway.stay(node);
+        }
+      }
+      boolean hasAllRoles =
+          observed
+              .set(Component.JOURNAL)
+              .filter(set -> !ObservedShape.isJournalAlone(set) && RollStep.settled(set))
+              .isPresent();
+      if (!hasAllRoles || ready(Component.JOURNAL) < shape.journalNodes()) {
+        return Optional.of("the journal's Pods take the other roles");
+      }
+      shape = shape.merged();
+    }
+    Stream.of(Component.GATEWAY, Component.CONTROL, Component.QUERY)
+        .filter(component -> component != Component.QUERY || !shape.trial())
+        .flatMap(component -> observed.deployment(component).stream())
+        .forEach(deployment -> client.resource(deployment).delete());
+    return Optional.empty();
+  }
+
+  private List<String> storageNodes() {
+    return names.pods(Component.JOURNAL, shape.journalNodes()).stream()
+        .map(ClusterNames::storageNodeIn)
+        .toList();
+  }
+
+  private int ready(Component component) {
+    return observed
+        .set(component)
+        .map(StatefulSet::getStatus)
+        .map(status -> status.getReadyReplicas())
+        .orElse(0);
+  }
+
+  private boolean runs(Component component) {
+    return observed
+        .deployment(component)
+        .map(Deployment::getStatus)
+        .map(DeploymentStatus::getReadyReplicas)
+        .filter(ready -> ready > 0)
+        .isPresent();
+  }
+
+  private Gateway gateway() throws GatewayException {
+    return Gateways.of(client, cluster, "kubernetes/" + names.namespace() + "/" + names.cluster())
+        .orElseThrow(() -> new GatewayException("the cluster has no gateways yet"));
+  }
+}

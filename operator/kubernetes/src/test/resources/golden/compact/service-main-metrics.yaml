@@ -1,0 +1,29 @@
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/instance: "main"
+    app.kubernetes.io/managed-by: "vecraft-operator"
+    app.kubernetes.io/name: "vecraft"
+  name: "main-metrics"
+  namespace: "data"
+  ownerReferences:
+  - apiVersion: "vecraft.io/v1alpha1"
+    kind: "VecraftCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "main"
+    uid: "11111111-1111-1111-1111-111111111111"
+spec:
+  clusterIP: "None"
+  ports:
+  - name: "metrics"
+    port: 9002
+    protocol: "TCP"
+    targetPort: "ops"
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/instance: "main"
+    app.kubernetes.io/name: "vecraft"
+  type: "ClusterIP"
