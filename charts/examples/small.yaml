@@ -1,43 +1,15 @@
-# A cluster for a single machine: one process of each role, and a collection.
+# A cluster for a single machine: one Pod with all roles, and a collection.
 apiVersion: vecraft.io/v1alpha1
 kind: VecraftCluster
 metadata:
   name: small
 spec:
   image: vecraft:dev
-  etcd:
-    managed:
-      replicas: 1
-      volume:
-        size: 1Gi
+  topology: Compact
   journal:
     replicas: 1
     volume:
-      size: 2Gi
-    resources:
-      limits:
-        memory: 768Mi
-  storage:
-    replicas: 1
-    volume:
-      size: 2Gi
-    resources:
-      limits:
-        memory: 768Mi
-  query:
-    replicas: 1
-    resources:
-      limits:
-        memory: 512Mi
-  gateway:
-    replicas: 1
-    resources:
-      limits:
-        memory: 512Mi
-  control:
-    resources:
-      limits:
-        memory: 384Mi
+      size: 5Gi
   # Volumes are deleted with the cluster, which is for evaluation.
   deletionPolicy: Delete
 ---

@@ -1,4 +1,4 @@
-# The cluster of the example small.yaml with two gateways, an issuer and auditing, for KeysAndTokensTest.
+# The cluster of small-separate.yaml with two gateways, an issuer and auditing, for KeysAndTokensTest.
 apiVersion: vecraft.io/v1alpha1
 kind: VecraftCluster
 metadata:

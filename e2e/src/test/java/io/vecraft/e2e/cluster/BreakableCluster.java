@@ -82,14 +82,18 @@ final class BreakableCluster implements AutoCloseable {
     Files.createDirectories(clocks);
     for (LocalProcess process : cluster.processes()) {
       String name = process.name();
-      if (STORING.contains(process.role()) && possible.containsAll(Fault.OF_DISKS)) {
-        disks.put(name, SmallDisk.mount(directory.resolve("data").resolve(name), DISK_MIB));
+      if (STORING.stream().anyMatch(process::has) && possible.containsAll(Fault.OF_DISKS)) {
+        disks.put(
+            name,
+            SmallDisk.mount(
+                directory.resolve("data").resolve(name),
+                cluster.isCompact() ? 3 * DISK_MIB : DISK_MIB));
       }
       var options = new ArrayList<String>();
       if (!process.role().equals("etcd")) {
         options.addAll(List.of("--clock-offset-file", clocks.resolve(name).toString()));
       }
-      if (process.role().equals("journal")) {
+      if (process.has("journal")) {
         options.addAll(List.of("--disk-reserve-bytes", Integer.toString(RESERVE_BYTES)));
       }
       cluster.addOptions(name, options);
@@ -112,10 +116,7 @@ final class BreakableCluster implements AutoCloseable {
 
   /** Names of the processes of a role. */
   List<String> names(String role) {
-    return cluster.processes().stream()
-        .filter(p -> p.role().equals(role))
-        .map(LocalProcess::name)
-        .toList();
+    return cluster.processes().stream().filter(p -> p.has(role)).map(LocalProcess::name).toList();
   }
 
   /** Names of all but one. */

@@ -66,15 +66,25 @@ class ClusterFaultsTest {
 
   @Test
   void promisesHoldWhileProcessesBreak() throws IOException {
+    run(new ClusterSetup());
+  }
+
+  @Test
+  @Tag("last_tier")
+  void promisesHoldWhileCompactProcessesBreak() throws IOException {
+    run(new ClusterSetup().compact(true));
+  }
+
+  private void run(ClusterSetup setup) throws IOException {
     int randomRounds = Integer.getInteger(ROUNDS, SCALE / 10);
     if (randomRounds > 0) {
-      run(Plan.RANDOM, randomRounds);
+      run(setup, Plan.RANDOM, randomRounds);
     } else {
-      run(SCALE > 2 ? Plan.EVERYTHING : Plan.BASIC, 1);
+      run(setup, SCALE > 2 ? Plan.EVERYTHING : Plan.BASIC, 1);
     }
   }
 
-  private void run(Plan plan, int rounds) throws IOException {
+  private void run(ClusterSetup setup, Plan plan, int rounds) throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf(
         "Fault rounds: %d, -Dvecraft.seed=%d, election timeout %d to %d ms%n",
@@ -82,23 +92,28 @@ class ClusterFaultsTest {
     Set<Fault> possible = BreakableCluster.possible(directory);
     for (int first = 0; first < rounds; first += ROUNDS_A_CLUSTER) {
       int end = Math.min(rounds, first + ROUNDS_A_CLUSTER);
-      rounds(directory.resolve("from-" + first), possible, plan, seed, first, end);
+      rounds(directory.resolve("from-" + first), setup, possible, plan, seed, first, end);
     }
   }
 
   private static void rounds(
-      Path directory, Set<Fault> possible, Plan plan, long seed, int from, int to)
+      Path directory,
+      ClusterSetup setup,
+      Set<Fault> possible,
+      Plan plan,
+      long seed,
+      int from,
+      int to)
       throws IOException {
-    var setup =
-        new ClusterSetup()
-            .journals(3)
-            .storages(2)
-            .queries(2)
-            .gateways(2)
-            .replicas(REPLICAS)
-            .graceSeconds(GRACE_S)
-            .dataPartitions(2)
-            .electionTimeoutMs(ELECTION_TIMEOUT_MS);
+    setup
+        .journals(3)
+        .storages(2)
+        .queries(2)
+        .gateways(2)
+        .replicas(REPLICAS)
+        .graceSeconds(GRACE_S)
+        .dataPartitions(2)
+        .electionTimeoutMs(ELECTION_TIMEOUT_MS);
     try (var cluster = BreakableCluster.start(directory, setup, possible)) {
       try {
         for (int round = from; round < to; round++) {
@@ -153,7 +168,7 @@ class ClusterFaultsTest {
     assertThat(SerialSearch.check(history)).isInstanceOf(Verdict.Fine.class);
     assertThat(StampRules.check(history)).isInstanceOf(Verdict.Fine.class);
     assertThat(workload.endings().broken()).isEmpty();
-    if (!faults.breaks("gateway")) {
+    if (!faults.breaks(cluster, "gateway")) {
       assertThat(workload.endings().connectionsLost()).isZero();
     }
     int moved = 0;

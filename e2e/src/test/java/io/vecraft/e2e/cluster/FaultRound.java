@@ -101,7 +101,11 @@ record FaultRound(List<Step> steps) {
         step(
             List.of(
                 at(stop(cluster, random), journals.get(2), random),
-                at(stop(cluster, random), any(cluster, "storage", random), random)),
+                // A compact process is a storage node too, and a second one would be a majority.
+                at(
+                    stop(cluster, random),
+                    any(cluster, cluster.processes().isCompact() ? "etcd" : "storage", random),
+                    random)),
             random));
     Collections.shuffle(steps, random);
     return new FaultRound(List.copyOf(steps));
@@ -148,10 +152,10 @@ record FaultRound(List<Step> steps) {
   }
 
   /** Whether a process of the role is met by a fault that may break its connections. */
-  boolean breaks(String role) {
+  boolean breaks(BreakableCluster cluster, String role) {
     return steps.stream()
         .flatMap(step -> step.faults.stream())
-        .anyMatch(one -> one.victim.startsWith(role) && one.fault != Fault.CLOCK);
+        .anyMatch(one -> cluster.names(role).contains(one.victim) && one.fault != Fault.CLOCK);
   }
 
   /** Lets them happen; everything is mended when it returns. */

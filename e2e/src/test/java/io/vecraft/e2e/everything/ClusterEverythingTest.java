@@ -27,6 +27,9 @@ class ClusterEverythingTest {
     return new Seeds(
         directory,
         "--cluster",
-        (own, seed, dice) -> new Cluster(own, seed % 3 == 0 ? 3 : 1, seed % 4 == 0 ? 4 : 0, dice));
+        (own, seed, dice) ->
+            seed % 6 == 3
+                ? Cluster.compact(own, dice)
+                : new Cluster(own, seed % 3 == 0 ? 3 : 1, seed % 4 == 0 ? 4 : 0, dice));
   }
 }

@@ -230,7 +230,7 @@ final class Erasing {
                   status ->
                       status.path("state").asText().equals("blocked")
                           && status.toString().contains(node.getFileName() + " does not answer")));
-      api.ok("PUT", "/nodes/" + cluster.any("storage", dice) + "/drain", "{\"force\":true}");
+      api.ok("PUT", "/nodes/" + cluster.anyStorageNode(dice) + "/drain", "{\"force\":true}");
     }
     database.jump();
     database.jump();

@@ -39,7 +39,8 @@ record Replicas(Database database, String name) {
       for (String node : shard.findValuesAsText("node")) {
         var own =
             Pattern.compile(
-                "/%s%s/shard-%s(\\.damaged)?(/|$)".formatted(node, files, shard.get("shard")));
+                "/%s%s/shard-%s(\\.damaged)?(/|$)"
+                    .formatted(node.replace("-storage", "/storage"), files, shard.get("shard")));
         traces.removeIf(own.asPredicate());
       }
     }

@@ -12,7 +12,7 @@ public final class ReplicaMove implements Maintenance {
   /** One at a time: too few nodes would remain for a second one. */
   @Override
   public synchronized boolean run(Database database, Client client) {
-    String node = ((Cluster) database.server()).any("storage", client.dice());
+    String node = ((Cluster) database.server()).anyStorageNode(client.dice());
     Api api = database.api();
     BooleanSupplier serves =
         () -> api.get("/collections").ok().findValuesAsText("node").contains(node);

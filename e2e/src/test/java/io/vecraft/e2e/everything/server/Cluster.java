@@ -25,10 +25,21 @@ public final class Cluster extends Server {
 
   private final int journals;
   private final int dataNodes;
+  private final boolean compact;
   private final List<LocalCluster> clusters = new CopyOnWriteArrayList<>();
 
   public Cluster(Path directory, int journals, int dataNodes, Random random) {
+    this(directory, journals, dataNodes, false, random);
+  }
+
+  /** Three processes with all roles. */
+  public static Cluster compact(Path directory, Random random) {
+    return new Cluster(directory, REPLICAS + 1, 0, true, random);
+  }
+
+  private Cluster(Path directory, int journals, int dataNodes, boolean compact, Random random) {
     super(directory, random);
+    this.compact = compact;
     this.journals = journals;
     this.dataNodes = dataNodes;
   }
@@ -62,6 +73,7 @@ public final class Cluster extends Server {
             "VECRAFT_CLOCK_OFFSET_FILE=" + clockFile()));
     clusters.add(
         new ClusterSetup()
+            .compact(compact)
             .journals(journals)
             .storages(REPLICAS + 1)
             .replicas(REPLICAS)
@@ -112,10 +124,13 @@ public final class Cluster extends Server {
     return LocalDataNodes.names(cluster()).get(random.nextInt(dataNodes));
   }
 
-  /** The name of a random process of a role. */
-  public String any(String role, Random random) {
-    List<LocalProcess> all =
-        cluster().processes().stream().filter(p -> p.role().equals(role)).toList();
+  public String anyStorageNode(Random random) {
+    return any("storage", random) + (compact ? "-storage" : "");
+  }
+
+  /** The name of a random process with a role. */
+  private String any(String role, Random random) {
+    List<LocalProcess> all = cluster().processes().stream().filter(p -> p.has(role)).toList();
     return all.get(random.nextInt(all.size())).name();
   }
 
@@ -136,7 +151,7 @@ public final class Cluster extends Server {
     for (ProcessHandle process : cluster().process(name).handle().stream().toList()) {
       process.onExit().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
-    outage.run(cluster().directory().resolve("data").resolve(name));
+    outage.run(cluster().directory().resolve("data").resolve(compact ? name + "/storage" : name));
     cluster().start(name);
     cluster().awaitReady(name, TIMEOUT);
   }
@@ -181,6 +196,8 @@ public final class Cluster extends Server {
 
   @Override
   public String toString() {
-    return "a cluster with %d journal nodes and %d data nodes".formatted(journals, dataNodes);
+    return compact
+        ? "a compact cluster"
+        : "a cluster with %d journal nodes and %d data nodes".formatted(journals, dataNodes);
   }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Data sets of embeddings, which Python makes or reads. Each is a directory of this run. */
 public final class EmbeddingSets {
@@ -34,11 +35,24 @@ public final class EmbeddingSets {
 
   /** Takes the rows of a file of NumPy. */
   public static Path take(Harness harness, BenchPlan plan, Path file) throws IOException {
+    return take(harness, file, plan.vectors().orElse(Integer.MAX_VALUE), plan.queries());
+  }
+
+  /** One set of real embeddings: those of a file, else sentences in that dimension. */
+  public static Path one(
+      Harness harness, Optional<Path> file, int vectors, int queries, int dimension)
+      throws IOException {
+    return file.isPresent()
+        ? take(harness, file.get(), vectors, queries)
+        : make(harness, vectors, queries, List.of(dimension)).getFirst();
+  }
+
+  private static Path take(Harness harness, Path file, int vectors, int queries)
+      throws IOException {
     var python = new Python(harness, "");
     python.install("numpy");
-    int vectors = plan.vectors().orElse(Integer.MAX_VALUE);
-    Path into = harness.scratch("");
-    return sets(python.script(SCRIPT, "take", file, vectors, plan.queries(), into)).getFirst();
+    return sets(python.script(SCRIPT, "take", file, vectors, queries, harness.scratch("")))
+        .getFirst();
   }
 
   private static List<Path> make(Harness harness, int count, int queries, List<Integer> dimensions)

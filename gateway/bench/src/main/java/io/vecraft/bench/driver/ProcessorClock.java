@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * The processor time of another process, with all its threads. The JDK reports it in steps of 10 ms
  * on Linux, too coarse for short rounds, so there the kernel's clock of the process is read.
  */
-final class ProcessorClock {
+public final class ProcessorClock {
   private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
   private ProcessorClock() {}
@@ -26,8 +26,8 @@ final class ProcessorClock {
    *
    * @param compiling the part of the JVM's compiler threads; 0 where the system does not tell
    */
-  record Time(long all, long compiling) {
-    Time since(Time earlier) {
+  public record Time(long all, long compiling) {
+    public Time since(Time earlier) {
       return new Time(all - earlier.all, compiling - earlier.compiling);
     }
   }
@@ -46,15 +46,18 @@ final class ProcessorClock {
   }
 
   static Time read(MeasuredServer server) throws IOException {
-    return IS_LINUX
-        ? new Time(nanos(server), compilingNanos(server))
-        : new Time((long) (server.cpuSeconds() * 1e9), 0);
+    return IS_LINUX ? read(server.pid()) : new Time((long) (server.cpuSeconds() * 1e9), 0);
   }
 
-  private static long compilingNanos(MeasuredServer server) throws IOException {
+  /** The time of any process, on Linux. */
+  public static Time read(long pid) throws IOException {
+    return new Time(nanos(pid), compilingNanos(pid));
+  }
+
+  private static long compilingNanos(long pid) throws IOException {
     long nanos = 0;
     try (DirectoryStream<Path> threads =
-        Files.newDirectoryStream(Path.of("/proc/" + server.pid() + "/task"))) {
+        Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
       for (Path thread : threads) {
         try {
           if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
@@ -69,11 +72,11 @@ final class ProcessorClock {
     return nanos;
   }
 
-  private static long nanos(MeasuredServer server) {
+  private static long nanos(long pid) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment clock = arena.allocate(ValueLayout.JAVA_INT);
       MemorySegment time = arena.allocate(ValueLayout.JAVA_LONG, 2);
-      call(Libc.CLOCK_OF_PROCESS, Math.toIntExact(server.pid()), clock);
+      call(Libc.CLOCK_OF_PROCESS, Math.toIntExact(pid), clock);
       call(Libc.TIME, clock.get(ValueLayout.JAVA_INT, 0), time);
       return TimeUnit.SECONDS.toNanos(time.getAtIndex(ValueLayout.JAVA_LONG, 0))
           + time.getAtIndex(ValueLayout.JAVA_LONG, 1);

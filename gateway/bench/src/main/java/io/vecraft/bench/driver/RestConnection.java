@@ -102,7 +102,7 @@ public final class RestConnection implements Connection {
   }
 
   private void requireSuccess(int status) {
-    if (status != 200) {
+    if (status / 100 != 2) {
       throw new IllegalStateException(status + ": " + new String(body, 0, bodyLength, UTF_8));
     }
   }

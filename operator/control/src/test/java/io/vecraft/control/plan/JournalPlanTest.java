@@ -83,6 +83,28 @@ class JournalPlanTest {
   }
 
   @Test
+  void twoNodesThatAskToJoinAndAnswerAreAddedInOneEpoch() {
+    List<NodeRegistration> joining =
+        registered("c~3", "d", "e", "f").stream()
+            .map(n -> n.toBuilder().setJoins(true).build())
+            .toList();
+    Set<String> all = Set.of("c~3", "d", "e", "f");
+
+    JournalGroup grown = JournalPlan.growth(GROUP, joining, all, Set.of()).orElseThrow().next();
+
+    assertThat(grown.getEpoch()).isEqualTo(5);
+    assertThat(grown.getBeforeList()).isEqualTo(GROUP.getMembersList());
+    assertThat(grown.getMembersList())
+        .map(JournalLayout::replicaId)
+        .containsExactly("a", "b", "c~2", "d", "e");
+    assertThat(JournalPlan.growth(GROUP, joining, Set.of("c~3", "d"), Set.of())).isEmpty();
+    assertThat(JournalPlan.growth(GROUP, registered("d", "e"), all, Set.of()))
+        .as("spares")
+        .isEmpty();
+    assertThat(plan(joining.subList(1, 2), Set.of("b"), Set.of())).as("it is no spare").isEmpty();
+  }
+
+  @Test
   void aReplacedProcessDoesNotGetItsPlaceBack() {
     assertThat(plan(registered("a", "b", "c"), Set.of(), Set.of())).isEmpty();
     assertThat(plan(registered("a", "b", "c~1"), Set.of(), Set.of())).isEmpty();

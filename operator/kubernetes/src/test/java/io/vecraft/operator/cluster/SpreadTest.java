@@ -82,10 +82,29 @@ class SpreadTest {
   }
 
   @Test
-  void theExampleForProductionRequestsMemoryAndSeparatesItsQuorums() throws IOException {
+  void theExampleForProductionIsThreePodsOnThreeNodes() throws IOException {
     JsonNode example =
         FakeKubernetes.SERIALIZATION.unmarshal(
             Files.readString(Path.of("../../charts/examples/production.yaml")), JsonNode.class);
+    String spec = example.path("spec").toString();
+    main.kubernetes.remove("/apis/apps/");
+
+    main.pass(spec.substring(1, spec.length() - 1));
+
+    assertThat(main.kubernetes.find("/apis/apps/")).hasSize(1);
+    JsonNode set = main.object("/statefulsets/main-journal").path("spec");
+    assertThat(set.path("replicas").asInt()).isEqualTo(3);
+    assertThat(
+            set.findPath("requiredDuringSchedulingIgnoredDuringExecution")
+                .at("/0/labelSelector/matchLabels/app.kubernetes.io~1component"))
+        .isEqualTo(set.at("/selector/matchLabels/app.kubernetes.io~1component"));
+  }
+
+  @Test
+  void theExampleWithSeparateRolesRequestsMemoryAndSeparatesItsQuorums() throws IOException {
+    JsonNode example =
+        FakeKubernetes.SERIALIZATION.unmarshal(
+            Files.readString(Path.of("../../charts/examples/separate.yaml")), JsonNode.class);
     String spec = example.path("spec").toString();
     main.kubernetes.remove("/apis/apps/");
 

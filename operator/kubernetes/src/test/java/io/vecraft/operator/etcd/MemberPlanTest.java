@@ -35,6 +35,20 @@ class MemberPlanTest {
   }
 
   @Test
+  void aCompleteEtcdGrowsByOneLearnerAtATime() {
+    assertThat(MemberPlan.of(CREATE, 1, 3, List.of(away("a")))).isEqualTo(new Nothing());
+    assertThat(MemberPlan.of(CREATE, 1, 3, List.of(ready("a")))).isEqualTo(new MemberPlan.Grow());
+    assertThat(MemberPlan.of(new MemberStart.Learn("b"), 2, 3, List.of(ready("a"), away("b"))))
+        .isEqualTo(new MemberPlan.Promote("b"));
+    assertThat(MemberPlan.of(REFUSE, 2, 3, List.of(ready("a"), away("b"))))
+        .isEqualTo(new Nothing());
+    assertThat(MemberPlan.of(REFUSE, 2, 3, List.of(ready("a"), ready("b"))))
+        .isEqualTo(new MemberPlan.Grow());
+    assertThat(MemberPlan.of(REFUSE, 3, 5, List.of(ready("a"), ready("b"), refused("c"))))
+        .isEqualTo(new Replace("c"));
+  }
+
+  @Test
   void membersWithoutDataAreRefusedOnceAllAreReady() {
     assertThat(plan(CREATE, 3, ready("a"), ready("b"))).isEqualTo(new Nothing());
     assertThat(plan(CREATE, 3, ready("a"), ready("b"), away("c"))).isEqualTo(new Nothing());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.vecraft.crd.cluster.DatabaseStatus;
@@ -81,7 +82,11 @@ record DeclaredDatabase(OneNode node, String namespace) {
       throws IOException, InterruptedException {
     var pods = node.client().pods().inNamespace(namespace);
     Pod ready =
-        pods.withLabel("app.kubernetes.io/component", "gateway").list().getItems().stream()
+        pods
+            .withLabels(get(Service.class, "main-gateway").getSpec().getSelector())
+            .list()
+            .getItems()
+            .stream()
             .filter(Readiness::isPodReady)
             .findFirst()
             .orElseThrow();

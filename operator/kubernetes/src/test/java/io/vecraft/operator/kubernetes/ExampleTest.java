@@ -70,6 +70,9 @@ class ExampleTest {
   /** So long nothing may change: longer than any pass is put off while something is not ready. */
   private static final Duration QUIET = Duration.ofSeconds(20);
 
+  /** The example with a Pod for each role. */
+  static final Path SEPARATE = Path.of("src/test/resources/faults/small-separate.yaml");
+
   private static final int EDITS = 10;
 
   private final OneNode node;
@@ -95,10 +98,12 @@ class ExampleTest {
 
   @Test
   void fromNothingToASearchAndBack() throws Throwable {
-    withExample(() -> {
-      changeByResource();
-      theDeletionPolicyChangesOwners();
-    });
+    withExample(
+        OneNode.CHARTS.resolve("examples/small.yaml"),
+        () -> {
+          changeByResource();
+          theDeletionPolicyChangesOwners();
+        });
   }
 
   /** The node has OpenShift's rule that only those who may delete an object change its owners. */
@@ -118,7 +123,7 @@ class ExampleTest {
   @Tag("last_tier")
   void theExampleIsChangedAndHealed() throws Throwable {
     var faults = new SmallClusterFaults(node, NAMESPACE);
-    withExample(() -> changeAndHeal(faults));
+    withExample(SEPARATE, () -> changeAndHeal(faults));
   }
 
   private void changeAndHeal(SmallClusterFaults faults) throws Exception {
@@ -147,7 +152,7 @@ class ExampleTest {
   }
 
   /** Installs the example, runs the steps when it has been searched, and deletes it. */
-  private void withExample(Executable steps) throws Throwable {
+  private void withExample(Path manifests, Executable steps) throws Throwable {
     try {
       client
           .load(Files.newInputStream(Path.of("src/test/resources/monitoring/servicemonitors.yaml")))
@@ -155,10 +160,7 @@ class ExampleTest {
       node.installOperator();
       long began = System.nanoTime();
       List<HasMetadata> example =
-          client
-              .load(Files.newInputStream(OneNode.CHARTS.resolve("examples/small.yaml")))
-              .inNamespace(NAMESPACE)
-              .serverSideApply();
+          client.load(Files.newInputStream(manifests)).inNamespace(NAMESPACE).serverSideApply();
       await("the cluster is Ready", () -> ready(cluster().getStatus().conditions()));
       say("Ready %d s after the example was applied", began);
       await("the collection is Ready", () -> ready(collection().getStatus().conditions()));

@@ -230,7 +230,7 @@ class RestoredClusterTest {
       throws IOException {
     String example =
         change
-            .apply(Files.readString(OneNode.CHARTS.resolve("examples/small.yaml")))
+            .apply(Files.readString(ExampleTest.SEPARATE))
             .replace(
                 "  image: vecraft:dev\n", "  image: vecraft:dev\n  " + field + ": " + place + "\n");
     assertThat(example).contains(place);

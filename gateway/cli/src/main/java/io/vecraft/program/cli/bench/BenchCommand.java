@@ -44,7 +44,8 @@ import picocli.CommandLine.Option;
       BenchRelevanceCommand.class,
       BenchTyposCommand.class,
       BenchAccessCommand.class,
-      BenchQdrantCommand.class
+      BenchQdrantCommand.class,
+      BenchClusterCommand.class
     })
 public final class BenchCommand implements Callable<Integer> {
   /** The measurements, in the order in which they run. */

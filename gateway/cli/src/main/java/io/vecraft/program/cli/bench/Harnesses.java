@@ -42,7 +42,7 @@ final class Harnesses {
     return new Lineup(rounds, peers, once);
   }
 
-  private static void requireKnown(String option, List<String> peers, List<String> known) {
+  static void requireKnown(String option, List<String> peers, List<String> known) {
     for (String peer : peers) {
       if (!known.contains(peer)) {
         throw new UsageException(
