@@ -11,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.vecraft.common.Threads;
 import io.vecraft.common.load.Claim;
 import io.vecraft.edge.transport.ConnectionWatch;
 import java.net.InetSocketAddress;
@@ -23,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Armeria gets all others unchanged. At the first head that is not ordinary, where the next request
  * begins is unknown, and this handler leaves the connection.
  *
- * <p>It holds bytes only until the socket has no more, so waiting for a slow client, with its
- * limits and timeouts, is Armeria's work. Used by the connection's event loop.
+ * <p>It holds bytes only until the socket has no more, or for a moment if only the body is missing.
+ * So waiting for a slow client, with its limits and timeouts, is Armeria's work. Used by the
+ * connection's event loop.
  */
 final class DirectConnection extends ChannelInboundHandlerAdapter {
   /** Tried first, so that no large part of a body is copied with a head. */
@@ -32,6 +34,9 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
 
   /** Enough for the longest signed token. */
   private static final int HEAD_BYTES_MAX = 10 << 10;
+
+  /** Many clients, such as those of Python, send the head and the body one after the other. */
+  private static final long BODY_WAIT_MS = 50;
 
   private final DirectPath path;
   private final HeadReader head = new HeadReader();
@@ -47,6 +52,12 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
   private @Nullable ChannelFuture written;
   private String target = "";
   private Router.@Nullable Match route;
+
+  private boolean awaitsBody;
+  private boolean isTimed;
+
+  /** Those that were answered or passed on. */
+  private long requests;
 
   DirectConnection(DirectPath path) {
     this.path = path;
@@ -109,12 +120,41 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
+    if (held != null && awaitsBody) {
+      passOnLater(context);
+      context.fireChannelReadComplete();
+    } else {
+      passOn(context);
+    }
+  }
+
+  private void passOn(ChannelHandlerContext context) {
     ByteBuf bytes = held;
     if (bytes != null) {
       held = null;
       split(context, bytes, false);
     }
     context.fireChannelReadComplete();
+  }
+
+  /** Leaves a request to Armeria if its body is late. One timer serves many requests. */
+  private void passOnLater(ChannelHandlerContext context) {
+    if (isTimed) {
+      return;
+    }
+    isTimed = true;
+    long waiting = requests;
+    Threads.after(
+        BODY_WAIT_MS,
+        context.executor(),
+        () -> {
+          isTimed = false;
+          if (held != null && requests == waiting) {
+            passOn(context);
+          } else if (held != null) {
+            passOnLater(context);
+          }
+        });
   }
 
   @Override
@@ -148,6 +188,7 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
 
   /** Decides about the request at the beginning of the bytes; false if all of them are taken. */
   private boolean next(ChannelHandlerContext context, ByteBuf bytes, boolean more) {
+    awaitsBody = false;
     int headBytes = readHead(bytes, HEAD_BYTES_USUAL);
     if (headBytes < 0 && bytes.readableBytes() > HEAD_BYTES_USUAL) {
       headBytes = readHead(bytes, HEAD_BYTES_MAX);
@@ -164,8 +205,10 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
     Router.Match match = isFree() && path.takes(head.bodyBytes()) ? route() : null;
     if (match != null && length > bytes.readableBytes() && more) {
       held = bytes.retain();
+      awaitsBody = true;
       return false;
     }
+    requests++;
     if (match != null && length <= bytes.readableBytes()) {
       byte[] body = new byte[(int) head.bodyBytes()];
       bytes.getBytes(bytes.readerIndex() + headBytes, body);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * of this holds:
  *
  * <ul>
- *   <li>Its head is ordinary ({@link HeadReader}), and it has arrived whole.
+ *   <li>Its head is ordinary ({@link HeadReader}), and its body follows without delay.
  *   <li>Its route has a {@link Route.Handler.Staged staged} handler, which can answer it at once.
  *   <li>No decorator of the server would act on it.
  *   <li>All earlier requests of its connection are answered ({@link DirectConnection}).

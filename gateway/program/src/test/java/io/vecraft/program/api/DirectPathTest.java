@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -316,6 +317,30 @@ class DirectPathTest {
           Response response = RawHttp.read(socket.getInputStream(), false);
           assertThat(response.status()).isEqualTo(200);
           assertThat(response.header("x-request-id")).contains(Integer.toString(i));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aBodyThatFollowsItsHeadIsDirectAndALateOneIsAnsweredToo() throws Exception {
+    byte[] request = request(SEARCH, QUERY, admin);
+    int head = request.length - QUERY.length();
+    try (Socket socket = patient(new Socket("127.0.0.1", server.port()))) {
+      assertThat(ask(socket, request).status()).isEqualTo(200);
+      for (int pauseMs : new int[] {10, 300}) {
+        Map<String, Double> before = counts(http.send("GET", "/metrics", "", admin));
+        // A stalled machine can make single bodies late.
+        int searches = pauseMs == 10 ? 20 : 1;
+        for (int i = 0; i < searches; i++) {
+          socket.getOutputStream().write(request, 0, head);
+          Thread.sleep(pauseMs);
+          Response answer = ask(socket, Arrays.copyOfRange(request, head, request.length));
+          assertThat(json(answer).path("results")).hasSize(2);
+        }
+        if (searches > 1) {
+          assertThat(growth(before, counts(http.send("GET", "/metrics", "", admin))))
+              .containsKey(DIRECT);
         }
       }
     }
