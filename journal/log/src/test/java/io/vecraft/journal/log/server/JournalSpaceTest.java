@@ -24,6 +24,6 @@ class JournalSpaceTest {
     assertThat(new JournalSpace(65 * MIB, 0, 1L << 40, 0, 64 * MIB).problem(0))
         .hasValue(
             "the journal is full: it holds 65.0 MiB, the limit is 64.0 MiB; raise"
-                + " --journal-bytes-max");
+                + " --journal-bytes-max, or enlarge a disk that it shares with storage");
   }
 }
