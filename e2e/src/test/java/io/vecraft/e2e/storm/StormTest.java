@@ -31,6 +31,8 @@ class StormTest {
       command.addAll(List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", procs));
     }
     command.addAll(Program.underLoad(Program.command(size.heap()), Aftermath.OPTIONS));
+    // The launcher gives a server this option on Linux.
+    command.add(command.indexOf("-XX:+UseG1GC"), "-XX:TrimNativeHeapInterval=30000");
     command.addAll(
         List.of(
             "standalone",

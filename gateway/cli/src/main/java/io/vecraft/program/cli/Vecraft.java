@@ -136,6 +136,9 @@ public final class Vecraft implements Runnable {
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
     isProcess = true;
+    // The JDK reads and writes an array through a native copy, and each thread would keep its
+    // largest. It looks at this property once, before the first file channel is used.
+    System.getProperties().putIfAbsent("jdk.nio.maxCachedBufferSize", Integer.toString(1 << 20));
     Threads.startOnPlatform("jars", Vecraft::openJars);
     // Picocli would wait for all jars to look for Groovy.
     System.setProperty("picocli.disable.closures", "true");
