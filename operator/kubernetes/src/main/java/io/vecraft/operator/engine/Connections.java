@@ -9,6 +9,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -20,7 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
 final class Connections {
   private static final Duration CONNECT = Duration.ofSeconds(3);
   private static final int KEPT_MAX = 64;
-  private static final HttpClient PLAIN = builder().build();
+  private static final AtomicReference<HttpClient> PLAIN = new AtomicReference<>(builder().build());
 
   /** Guarded by itself. */
   private static final Map<Trusted, HttpClient> KEPT =
@@ -46,7 +47,15 @@ final class Connections {
 
   /** Without TLS. */
   static HttpClient plain() {
-    return PLAIN;
+    return PLAIN.get();
+  }
+
+  /**
+   * Replaces the client without TLS after something else than a gateway has answered it. That can
+   * happen before a new Service is routed, and the connection would be used again and again.
+   */
+  static void reachedStranger(HttpClient client) {
+    PLAIN.updateAndGet(current -> current == client ? builder().build() : current);
   }
 
   /**

@@ -351,6 +351,9 @@ public final class Gateway {
     // An error without a code is not from a gateway, so its 404 does not mean that a target is
     // gone.
     if (e.status() == 0 || e.code().equals("http_" + e.status())) {
+      if (e.status() != 0) {
+        Connections.reachedStranger(http);
+      }
       throw noResponse(e.getCause() == null ? e.reason() : e.getCause().toString());
     }
     String field = e.field().orElse("");

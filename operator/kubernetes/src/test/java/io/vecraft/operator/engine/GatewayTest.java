@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class GatewayTest {
   private final HttpServer server;
   private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final List<Integer> ports = new CopyOnWriteArrayList<>();
   private volatile int status = 200;
   private volatile String answer = "{}";
 
@@ -31,6 +32,7 @@ class GatewayTest {
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             asked.add(
                 "%s %s %s".formatted(exchange.getRequestMethod(), exchange.getRequestURI(), body));
+            ports.add(exchange.getRemoteAddress().getPort());
             byte[] text = answer.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, text.length);
             exchange.getResponseBody().write(text);
@@ -58,6 +60,17 @@ class GatewayTest {
     assertThat(gateway().leave("s-1", false)).isTrue();
     gateway().stay("s-1");
     assertThat(asked).containsExactly("PUT /v1/nodes/s-1/drain {}", "DELETE /v1/nodes/s-1/drain ");
+  }
+
+  @Test
+  void aConnectionToSomethingElseThanAGatewayIsNotUsedAgain() throws Exception {
+    status = 404;
+    answer = "not found";
+    assertThatThrownBy(() -> gateway().stay("s-1")).hasMessageContaining("no response");
+    status = 200;
+    answer = "{}";
+    gateway().stay("s-1");
+    assertThat(ports).hasSize(2).doesNotHaveDuplicates();
   }
 
   @Test
