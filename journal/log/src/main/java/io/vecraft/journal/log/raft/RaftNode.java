@@ -226,6 +226,7 @@ public final class RaftNode implements AutoCloseable {
       startGroup(RaftGroup.valueOf(group, peers(replica.durable(), first)), machine, storage);
       machine.started();
       storage.checkGoesOn(server.getDivision(group).getRaftLog(), replica.durable());
+      RatisInternals.resumeJoining(server.getDivision(group));
       opened.put(group, new AppendGate(server.getDivision(group), machine::truncating));
       var log = new RaftLog(server.getDivision(group), replica, machine, config, peers);
       logs.put(partition.partition(), log);

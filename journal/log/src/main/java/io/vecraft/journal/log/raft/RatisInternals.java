@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -61,6 +62,29 @@ final class RatisInternals {
         return true;
       } catch (ReflectiveOperationException e) {
         throw new LinkageError("this version of Ratis changes roles in another way", e);
+      }
+    }
+  }
+
+  /**
+   * Lets a replica vote that has started while it was being added ({@code JoiningReplicaTest}).
+   *
+   * <p>Ratis would have it wait for a leader. But the others may have the final members already,
+   * and if these are two, nobody is elected without its vote. Raft allows any vote that is durable.
+   */
+  static void resumeJoining(RaftServer.Division division) {
+    synchronized (division) {
+      if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
+          || division.getRaftConf().getCurrentPeers().stream()
+              .noneMatch(peer -> peer.getId().equals(division.getId()))) {
+        return;
+      }
+      try {
+        Method start = division.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
+        start.setAccessible(true);
+        start.invoke(division, RaftPeerRole.FOLLOWER);
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("this version of Ratis starts a follower in another way", e);
       }
     }
   }
