@@ -131,7 +131,11 @@ final class Faults implements SimNetwork.Endpoint {
   private void changeMembers() {
     List<SimMachine> members = world.clockGroups().newest().members();
     List<SimMachine> others = world.machines().stream().filter(m -> !members.contains(m)).toList();
-    world.clockGroups().change(loop.pick(members), loop.pick(others));
+    if (world.scenario() == Scenario.GROWTH && others.size() > 2) {
+      world.clockGroups().change(List.of(), others.subList(0, 2));
+    } else if (world.mistake() != Mistake.GROWN_UNSEALED) {
+      world.clockGroups().change(List.of(loop.pick(members)), List.of(loop.pick(others)));
+    }
   }
 
   /** A shard moves on to another epoch, or SYSTEM gets a record. */

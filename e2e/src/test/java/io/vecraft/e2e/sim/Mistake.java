@@ -31,6 +31,8 @@ enum Mistake {
   MEMBER_WIPED(Scenario.MEMBERS),
   /** A newcomer copies a majority, the old group is not sealed, the others learn of it late. */
   EPOCH_LEARNT_LATE(Scenario.MEMBERS),
+  /** The same, when the group grows: the newcomers alone are a majority. */
+  GROWN_UNSEALED(Scenario.GROWTH),
   /** A member that crashed goes on below what it had answered. */
   RESTART_BELOW_BOUND(Scenario.CRASHES),
   /** A partition is closed in memory at a stamp that only one member of the clock group has. */

@@ -30,6 +30,11 @@ enum Scenario {
       new Messages(0.01, 0.01, 0.05, 0.1),
       new FaultRates(20, 4, 2, 0, 16, 0, 0, 0, 0),
       new Work(6, 1, 4, 1, 5, 0, 0, 0)),
+  /** The same, after it has grown from one member to three, and then to five. */
+  GROWTH(
+      new Messages(0.01, 0.01, 0.05, 0.1),
+      new FaultRates(20, 4, 2, 0, 6, 0, 0, 0, 0),
+      new Work(6, 1, 4, 1, 5, 0, 0, 0)),
   /** Many strong readers beside few writers, whose stamps reach one member long before the next. */
   READERS(
       new Messages(0, 0.5, 0, 0.02),

@@ -49,17 +49,17 @@ final class SimClockGroups {
     return wanted.isEmpty();
   }
 
-  /** Replaces a member by a machine that is not one; one change at a time. */
-  void change(SimMachine out, SimMachine in) {
+  /** Takes members out, and machines in that are none; one change at a time. */
+  void change(List<SimMachine> out, List<SimMachine> in) {
     if (wanted.isPresent()) {
       return;
     }
     var members = new ArrayList<>(newest().members());
-    members.remove(out);
-    members.add(in);
+    members.removeAll(out);
+    members.addAll(in);
     switch (world.mistake()) {
       case MEMBER_WIPED -> wipe(members);
-      case EPOCH_LEARNT_LATE -> changeUnsealed(members, in);
+      case EPOCH_LEARNT_LATE, GROWN_UNSEALED -> changeUnsealed(members, in.getFirst());
       default -> {
         var change = new Change(newest(), members);
         wanted = Optional.of(change);
@@ -71,7 +71,7 @@ final class SimClockGroups {
   /** Whether changes are made in a way that is wrong. */
   boolean isMistaken() {
     return switch (world.mistake()) {
-      case MEMBER_WIPED, EPOCH_LEARNT_LATE -> true;
+      case MEMBER_WIPED, EPOCH_LEARNT_LATE, GROWN_UNSEALED -> true;
       default -> false;
     };
   }

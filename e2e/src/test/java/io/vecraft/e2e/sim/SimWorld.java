@@ -64,7 +64,8 @@ final class SimWorld implements AutoCloseable {
     this.network = new SimNetwork(loop, scenario.messages());
     this.history = new SimHistory(loop);
     this.machines = IntStream.range(0, MACHINES).mapToObj(i -> new SimMachine(i, loop)).toList();
-    this.clockGroups = new SimClockGroups(this, hosts());
+    this.clockGroups =
+        new SimClockGroups(this, hosts().subList(0, scenario == Scenario.GROWTH ? 1 : HOSTS));
     this.journal = new SimJournal(this, SimCollection.PARTITIONS, hosts());
     machines.forEach(m -> m.jump(loop.pick(ERRORS_MILLIS)));
     createCollection();
