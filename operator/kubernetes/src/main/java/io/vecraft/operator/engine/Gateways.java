@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.vecraft.crd.cluster.ClusterStatus;
 import io.vecraft.crd.cluster.GatewayTlsSpec;
+import io.vecraft.crd.cluster.PodsStatus;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.pki.PkiException;
 import java.net.http.HttpClient;
@@ -33,7 +34,7 @@ public final class Gateways {
 
   /**
    * The gateways of a cluster, with the operator's key or the first key; empty while the status
-   * does not name them or both keys are missing.
+   * does not name them, none of a new cluster is ready, or both keys are missing.
    *
    * @param owner name of the resource that owns collections
    * @throws GatewayException when the trusted certificate is unavailable
@@ -47,7 +48,7 @@ public final class Gateways {
     Optional<ClusterStatus> status = Optional.ofNullable(cluster.getStatus());
     Optional<String> endpoint = status.map(ClusterStatus::endpoint);
     Optional<String> first = status.map(ClusterStatus::bootstrapKeySecret);
-    if (endpoint.isEmpty() || first.isEmpty()) {
+    if (endpoint.isEmpty() || first.isEmpty() || hasNotBegun(status.orElseThrow())) {
       return Optional.empty();
     }
     var keys =
@@ -67,6 +68,15 @@ public final class Gateways {
             key.get(),
             keys::insteadOf,
             owner));
+  }
+
+  /** Until a new Service is routed, a call to it, with its key, may reach something else. */
+  private static boolean hasNotBegun(ClusterStatus status) {
+    PodsStatus pods = status.pods();
+    return status.release() == null
+        && pods != null
+        && String.valueOf(pods.gateway() == null ? pods.journal() : pods.gateway())
+            .startsWith("0/");
   }
 
   private static HttpClient connections(
