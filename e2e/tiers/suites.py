@@ -65,7 +65,7 @@ DIVIDED_BY_FILE = ("launcher", "console", "follow")
 WITH_PYTEST = ("python/client", "python/package", *DIVIDED_BY_FILE)
 
 # These modules run their other tests also without etcd.
-TAGGED_ETCD = ("journal/catalog", "operator/kubernetes")
+TAGGED_ETCD = ("journal/catalog", "gateway/cli", "operator/kubernetes")
 
 LINT = Suite("lint", Tier.CI)
 KUBERNETES = Suite("kubernetes", Tier.CI, (Need.ENGINE, Need.MINIO), Lane.CLUSTER)

@@ -29,7 +29,8 @@ import java.util.function.LongConsumer;
  *       is above: so it has everything, and nothing acknowledged later can be below it or below a
  *       later reader's S.
  *   <li>The DATA partitions concerned, TRANSACTION and SYSTEM close at S: the logs up to S are
- *       final, and a pull returns all of it.
+ *       final, and a pull returns all of it. If the last barrier has just closed them at the same
+ *       S, they are not asked again.
  * </ol>
  *
  * <p>At most {@link #ROUNDS} rounds are in flight. Readers that come while all are taken gather in
@@ -43,11 +44,15 @@ import java.util.function.LongConsumer;
 public final class Barriers {
   private static final int ROUNDS = 4;
 
+  /** A close holds for good, but a new leader does not know of it, and replicas learn it there. */
+  private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final JournalApi journal;
   private final StampClock clock;
   private final Semaphore rounds = new Semaphore(ROUNDS);
   private final ReentrantLock lock = new ReentrantLock();
   private Optional<Round> gathering = Optional.empty(); // guarded by lock
+  private volatile Barrier last = new Barrier(0, 0, 0, ImmutableSet.of());
 
   Barriers(JournalApi journal, StampClock clock) {
     this.journal = journal;
@@ -175,6 +180,12 @@ public final class Barriers {
             .add(Partitions.TRANSACTION)
             .addAll(wanted.partitions())
             .build();
+    Barrier known = last;
+    if (known.stamp() == stamp
+        && known.closed().containsAll(closed)
+        && sentNanos - known.sentNanos() < REUSE_NANOS) {
+      return new Barrier(stamp, sentNanos, known.systemOffset(), known.closed());
+    }
     Map<Integer, CompletableFuture<GetOffsetResponse>> answers = new LinkedHashMap<>();
     for (int partition : closed) {
       answers.put(
@@ -199,6 +210,8 @@ public final class Barriers {
         systemOffset = offset.getOffset();
       }
     }
-    return new Barrier(stamp, sentNanos, systemOffset, closed);
+    var barrier = new Barrier(stamp, sentNanos, systemOffset, closed);
+    last = barrier;
+    return barrier;
   }
 }

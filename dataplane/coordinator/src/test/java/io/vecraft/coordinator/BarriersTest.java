@@ -2,14 +2,17 @@ package io.vecraft.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BarriersTest {
@@ -38,6 +41,30 @@ class BarriersTest {
         assertThat(reader.get()).isTrue();
       }
     }
+  }
+
+  @Test
+  void aPartitionIsNotClosedAgainUntilSomethingIsWritten() {
+    cluster.agrees = true;
+    long written = cluster.acknowledged();
+    var closes = new AtomicInteger();
+    cluster.beforeClosing = _ -> closes.incrementAndGet();
+    // A pause of this thread lets a barrier expire.
+    await()
+        .pollDelay(Duration.ZERO)
+        .until(() -> {
+          barriers.sync(Set.of(3), Deadline.afterMillis(60_000));
+          int before = closes.get();
+          return barriers.sync(Set.of(3), Deadline.afterMillis(60_000)).stamp() == written
+              && closes.get() == before;
+        });
+
+    barriers.sync(Set.of(4), Deadline.afterMillis(60_000));
+    assertThat(cluster.closed).containsEntry(4, written);
+
+    long later = cluster.acknowledged();
+    barriers.sync(Set.of(4), Deadline.afterMillis(60_000));
+    assertThat(cluster.closed).containsEntry(4, later);
   }
 
   @Test

@@ -60,6 +60,10 @@ public final class FakeCluster {
   public volatile Catalog catalog = Catalog.empty(new Partitions(2));
   public volatile Optional<Catalog> staleCatalog = Optional.empty();
   public long startStamp;
+
+  /** Whether the clock gives readers its value, as a group of several members does. */
+  volatile boolean agrees;
+
   private long systemOffset;
 
   public ClusterAccess access() {
@@ -232,6 +236,11 @@ public final class FakeCluster {
   }
 
   private final class CountingClock implements StampClock {
+    @Override
+    public CompletableFuture<Long> agreed() {
+      return agrees ? CompletableFuture.completedFuture(adopted.get()) : StampClock.super.agreed();
+    }
+
     @Override
     public CompletableFuture<Long> ask() {
       asks.incrementAndGet();

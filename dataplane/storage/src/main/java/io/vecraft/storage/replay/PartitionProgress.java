@@ -78,9 +78,13 @@ public final class PartitionProgress implements AutoCloseable {
     }
   }
 
-  /** Somebody who is to wait for news of some partitions. */
-  Reader reader(Collection<Integer> partitions) {
-    return new Reader(List.copyOf(partitions));
+  /**
+   * Somebody who is to wait for news of some partitions.
+   *
+   * @param closes whether it has them closed itself when it hears of a record
+   */
+  Reader reader(Collection<Integer> partitions, boolean closes) {
+    return new Reader(List.copyOf(partitions), closes);
   }
 
   /** A tail of the partition, which stays until the end: replays come and go. */
@@ -163,15 +167,18 @@ public final class PartitionProgress implements AutoCloseable {
   /** One that waits. Safe for concurrent use. */
   final class Reader implements AutoCloseable {
     private final List<Integer> partitions;
+    private final boolean closes;
     private final ReentrantLock lock = new ReentrantLock();
     private final Runnable wake = this::wake;
     private final Condition come = lock.newCondition();
     private volatile boolean dozes;
     private boolean any; // guarded by lock
     private long closed; // guarded by lock; the common closed stamp at the last wake-up
+    private long awaited; // guarded by lock; the stamp of the last write that has woken it
 
-    private Reader(List<Integer> partitions) {
+    private Reader(List<Integer> partitions, boolean closes) {
       this.partitions = partitions;
+      this.closes = closes;
     }
 
     /** Has it told of from now on; what is known already are news to it. */
@@ -183,7 +190,8 @@ public final class PartitionProgress implements AutoCloseable {
 
     /**
      * Wakes it if there is something to apply: a record, or a larger stamp up to which all its
-     * partitions are closed. One partition that closes ahead of the others changes nothing.
+     * partitions are closed. One partition that closes ahead of the others changes nothing. Writes
+     * that follow one which still waits for that stamp are pulled together when it comes.
      */
     private void moved(int partition, boolean records) {
       if (dozes && !(records && partition == Partitions.SYSTEM)) {
@@ -200,9 +208,11 @@ public final class PartitionProgress implements AutoCloseable {
               .orElse(0);
       lock.lock();
       try {
-        if (!records && common <= closed) {
+        boolean write = records && partition >= Partitions.FIRST_DATA && !closes;
+        if (common <= closed && (!records || (write && awaited > closed))) {
           return;
         }
+        awaited = write ? position(partition).closed() : awaited;
         closed = Math.max(closed, common);
       } finally {
         lock.unlock();

@@ -134,7 +134,7 @@ public final class PartitionReplay implements AutoCloseable {
     this.gate = gate;
     this.hooks = hooks;
     this.sources = List.of(Partitions.SYSTEM, Partitions.TRANSACTION, merge.dataPartition());
-    this.reader = partitions.reader(sources);
+    this.reader = partitions.reader(sources, settings.closes());
     this.appliedOffset = merge.appliedOffset();
     this.thread =
         Threads.essential("replay-" + merge.dataPartition(), this::runInBackground, this::fail);

@@ -31,7 +31,7 @@ class PartitionProgressTest {
       JournalConfig config = JournalConfig.defaults(directory).withPartitions(new Partitions(2));
       try (JournalServer journal = JournalServer.open(config, clock);
           PartitionProgress news = new PartitionProgress(journal, Idleness.inCluster());
-          PartitionProgress.Reader reader = news.reader(List.of(PARTITION))) {
+          PartitionProgress.Reader reader = news.reader(List.of(PARTITION), false)) {
         assertThat(reader.await(Duration.ofMillis(1))).isFalse();
         reader.start();
         assertThat(reader.await(Duration.ofMillis(1))).isTrue();

@@ -128,6 +128,7 @@ final class TrainCommand implements Callable<Integer> {
       TrainingCluster.run(
           directory,
           Path.of(System.getenv().getOrDefault("VECRAFT_ETCD", "etcd")),
+          TrainingCluster.SHAPE,
           endpoint -> {
             try (RestClient api = api(endpoint)) {
               use(api);

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class TrainingCluster {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final ClusterShape SHAPE =
+  static final ClusterShape SHAPE =
       new ClusterShape(1, 1, 1, 1, 1, 1, 300, 1, 0, "", 1_000, false, List.of(), List.of(), false);
 
   private static final Map<String, String> ENVIRONMENT =
@@ -26,9 +26,9 @@ final class TrainingCluster {
   private TrainingCluster() {}
 
   /** Starts the cluster in a new directory, gives its endpoint to the client, and stops it. */
-  static void run(Path directory, Path etcd, Consumer<URI> client)
+  static void run(Path directory, Path etcd, ClusterShape shape, Consumer<URI> client)
       throws IOException, InterruptedException {
-    LocalCluster cluster = LocalCluster.create(directory, SHAPE, List.of(), etcd);
+    LocalCluster cluster = LocalCluster.create(directory, shape, List.of(), etcd);
     var roles = new ArrayList<Thread>();
     try {
       for (LocalProcess process : cluster.processes()) {

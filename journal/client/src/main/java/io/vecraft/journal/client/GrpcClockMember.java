@@ -12,7 +12,6 @@ import io.vecraft.proto.journal.InstallRequest;
 import io.vecraft.proto.journal.SealRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A member of the clock group in another process. A call that is not answered within its time
@@ -70,8 +69,7 @@ public final class GrpcClockMember implements ClockMember {
   }
 
   private ClockServiceGrpc.ClockServiceFutureStub stub() {
-    return ClockServiceGrpc.newFutureStub(channel)
-        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return JournalCalls.stub(ClockServiceGrpc.newFutureStub(channel), timeout);
   }
 
   private static ClockAnswer answer(ClockReply reply) {

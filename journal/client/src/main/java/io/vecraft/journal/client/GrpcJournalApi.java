@@ -104,8 +104,7 @@ public final class GrpcJournalApi implements JournalApi {
   }
 
   private JournalServiceGrpc.JournalServiceFutureStub future() {
-    return JournalServiceGrpc.newFutureStub(channel)
-        .withDeadlineAfter(commitTimeout.toMillis(), TimeUnit.MILLISECONDS);
+    return JournalCalls.stub(JournalServiceGrpc.newFutureStub(channel), commitTimeout);
   }
 
   private JournalServiceGrpc.JournalServiceBlockingStub blocking() {

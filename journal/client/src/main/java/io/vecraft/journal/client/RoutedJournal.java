@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiFunction;
@@ -56,6 +57,7 @@ public final class RoutedJournal implements JournalApi, AutoCloseable {
   private final Supplier<Partitions> partitions;
   private final RetryPolicy policy;
   private final Leaders leaders = new Leaders();
+  private final Map<Integer, GatheredAppends> appends = new ConcurrentHashMap<>();
   private final ExecutorService threads = Context.taskWrapping(Threads.executor("journal-call"));
 
   /**
@@ -71,6 +73,13 @@ public final class RoutedJournal implements JournalApi, AutoCloseable {
 
   @Override
   public CompletableFuture<AppendBatchResponse> appendBatch(AppendBatchRequest request) {
+    return appends
+        .computeIfAbsent(
+            request.getPartition(), _ -> new GatheredAppends(this::route, GatheredAppends.WAIT_MAX))
+        .append(request);
+  }
+
+  private CompletableFuture<AppendBatchResponse> route(AppendBatchRequest request) {
     return RoutedAppend.start(nodes, leaders, policy, request);
   }
 

@@ -1,59 +1,107 @@
 package io.vecraft.journal.clock;
 
 import io.vecraft.common.Threads;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** One question to all members of one epoch, decided by the first majority that answers in it. */
+/** One question to the members of one epoch, decided by the first majority that answers in it. */
 final class ClockRound {
   private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
   private final ClockGroup group;
-  private final List<ClockAnswer> answers = new ArrayList<>(); // guarded by itself
+  private final Function<ClockMember, CompletableFuture<ClockAnswer>> question;
+  private final AtomicReference<List<ClockMember>> unasked = new AtomicReference<>(List.of());
+  private final Map<String, ClockAnswer> answers = new LinkedHashMap<>(); // guarded by itself
   private int missing; // guarded by answers
 
-  private ClockRound(ClockGroup group) {
+  private ClockRound(
+      ClockGroup group, Function<ClockMember, CompletableFuture<ClockAnswer>> question) {
     this.group = group;
+    this.question = question;
   }
 
   /** What a round came to. */
   sealed interface Outcome {
     /** A majority answered in the epoch. */
-    record Majority(List<ClockAnswer> answers) implements Outcome {}
+    record Majority(List<ClockAnswer> answers, Set<String> members) implements Outcome {}
 
     /** A majority cannot answer any more: members refused or were not reached. */
     record None(int answered) implements Outcome {}
   }
 
-  /** Sends the question; the future never fails. */
+  /** Sends the question to all; the future never fails. */
   static CompletableFuture<Outcome> run(
       ClockGroup group, Function<ClockMember, CompletableFuture<ClockAnswer>> question) {
-    var round = new ClockRound(group);
-    for (ClockMember member : group.members()) {
-      Threads.whenDone(question.apply(member), round::received);
+    var round = new ClockRound(group, question);
+    round.ask(group.members());
+    return round.outcome;
+  }
+
+  /**
+   * The same, but if the members named {@code first} are a majority, the others are asked only when
+   * one of these fails, or after a pause.
+   */
+  static CompletableFuture<Outcome> run(
+      ClockGroup group,
+      Function<ClockMember, CompletableFuture<ClockAnswer>> question,
+      Set<String> first,
+      Supplier<CompletableFuture<Void>> pause) {
+    List<ClockMember> now = group.members().stream().filter(m -> first.contains(m.name())).toList();
+    if (now.size() < group.majority() || now.size() == group.members().size()) {
+      return run(group, question);
+    }
+    var round = new ClockRound(group, question);
+    round.unasked.set(group.members().stream().filter(m -> !first.contains(m.name())).toList());
+    round.ask(now);
+    if (!round.outcome.isDone()) {
+      CompletableFuture<Void> patience = pause.get();
+      Threads.whenDone(patience, (_, _) -> round.askOthers());
+      Threads.whenDone(round.outcome, (_, _) -> patience.complete(null));
     }
     return round.outcome;
   }
 
-  private void received(ClockAnswer answer, Throwable failure) {
-    Outcome decided;
+  private void ask(List<ClockMember> members) {
+    for (ClockMember member : members) {
+      Threads.whenDone(
+          question.apply(member), (answer, failure) -> received(member, answer, failure));
+    }
+  }
+
+  private void askOthers() {
+    if (!outcome.isDone()) {
+      ask(unasked.getAndSet(List.of()));
+    }
+  }
+
+  private void received(ClockMember member, ClockAnswer answer, Throwable failure) {
+    boolean counts = failure == null && !answer.refused() && answer.epoch() == group.epoch();
+    Optional<Outcome> decided = Optional.empty();
     synchronized (answers) {
-      if (failure == null && !answer.refused() && answer.epoch() == group.epoch()) {
-        answers.add(answer);
+      if (counts) {
+        answers.put(member.name(), answer);
       } else {
         missing++;
       }
       if (answers.size() == group.majority()) {
-        decided = new Outcome.Majority(List.copyOf(answers));
+        decided =
+            Optional.of(
+                new Outcome.Majority(List.copyOf(answers.values()), Set.copyOf(answers.keySet())));
       } else if (missing > group.members().size() - group.majority()) {
-        decided = new Outcome.None(answers.size());
-      } else {
-        return;
+        decided = Optional.of(new Outcome.None(answers.size()));
       }
     }
-    outcome.complete(decided);
+    decided.ifPresent(outcome::complete);
+    if (!counts) {
+      askOthers();
+    }
   }
 
   /** The value that all of a majority show; empty: they differ, or nothing was stamped yet. */

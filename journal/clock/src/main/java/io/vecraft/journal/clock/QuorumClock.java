@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,7 +53,7 @@ public final class QuorumClock implements StampClock {
 
   private static final long NANOS_WHILE_CHANGING = TimeUnit.SECONDS.toNanos(6);
 
-  private static final long PAUSE_WHILE_CHANGING_MS = 20;
+  private static final long PAUSE_MS = 20;
 
   private final AtomicReference<ClockGroup> group;
   private final AtomicReference<Optional<ClockGroup>> expected =
@@ -66,6 +67,9 @@ public final class QuorumClock implements StampClock {
   private final SharedRounds<Long> asks;
   private final SharedRounds<Long> stores;
   private final SharedRounds<Long> agreements;
+
+  /** The majority of the last round, which is asked first. A stamp is always stored at all. */
+  private volatile Set<String> quickest = Set.of();
 
   /**
    * A clock over a group.
@@ -89,8 +93,8 @@ public final class QuorumClock implements StampClock {
   /**
    * The same.
    *
-   * @param pause what is waited for before a round is sent again to a group that is not installed
-   *     yet
+   * @param pause what is waited for before more than a majority is asked, and before a round is
+   *     sent again to a group that is not installed yet
    */
   public QuorumClock(
       ClockGroup group,
@@ -109,9 +113,19 @@ public final class QuorumClock implements StampClock {
   }
 
   private static CompletableFuture<Void> pause() {
-    return CompletableFuture.runAsync(
-        () -> {},
-        CompletableFuture.delayedExecutor(PAUSE_WHILE_CHANGING_MS, TimeUnit.MILLISECONDS));
+    var over = new CompletableFuture<Void>();
+    var timer =
+        new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS);
+    // Most pauses are ended early, and then cost no thread.
+    Threads.whenDone(over, (_, _) -> timer.complete(null));
+    Threads.whenDone(
+        timer,
+        (_, _) -> {
+          if (!over.isDone()) {
+            Threads.start("clock-pause", () -> over.complete(null));
+          }
+        });
+    return over;
   }
 
   /** The clock of a cluster that is this process alone. */
@@ -282,7 +296,7 @@ public final class QuorumClock implements StampClock {
   }
 
   private CompletableFuture<List<ClockAnswer>> answersOf(ClockGroup g, Attempt attempt) {
-    return ClockRound.run(g, member -> member.ask(g.epoch()))
+    return ClockRound.run(g, member -> member.ask(g.epoch()), quickest, pause)
         .thenCompose(outcome ->
             switch (outcome) {
               case Outcome.Majority m -> {
@@ -335,7 +349,8 @@ public final class QuorumClock implements StampClock {
 
   private void answered(ClockGroup g, Outcome.Majority majority) {
     enter(g);
-    watchMachines(majority.answers());
+    // A machine whose clock is behind would hold back the stamps of every round that it is in.
+    quickest = watchMachines(majority.answers()) ? majority.members() : Set.of();
   }
 
   private static <T> CompletableFuture<T> failed(ClockGroup g, Outcome.None n, String what) {
@@ -350,15 +365,18 @@ public final class QuorumClock implements StampClock {
     latest.accumulateAndGet(stamp, Math::max);
   }
 
-  private void watchMachines(List<ClockAnswer> answers) {
+  /** Returns whether their clocks are close enough together. */
+  private boolean watchMachines(List<ClockAnswer> answers) {
     var times = answers.stream().mapToLong(ClockAnswer::machineMillis).summaryStatistics();
     if (answers.size() > 1) {
       long spread = times.getMax() - times.getMin();
       spreadMillis.set(spread);
       if (spread > maxOffsetMillis) {
         alarm.accept(spread);
+        return false;
       }
     }
+    return true;
   }
 
   /** The member that is the whole group, if it is in this process. */

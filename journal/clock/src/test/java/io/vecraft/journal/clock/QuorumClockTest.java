@@ -160,6 +160,60 @@ class QuorumClockTest {
     assertThat(clock.ask().join()).isGreaterThan(stamp);
   }
 
+  /** A clock that has had a round, whose pauses the test ends, and whose members are slow now. */
+  private QuorumClock afterOneRound(List<CompletableFuture<Void>> pauses) {
+    var clock =
+        new QuorumClock(
+            three().group(),
+            QuorumClock.MAX_OFFSET,
+            alarms::add,
+            () -> {
+              pauses.add(new CompletableFuture<>());
+              return pauses.getLast();
+            });
+    clock.ask().join();
+    members.forEach(m -> m.slow = true);
+    return clock;
+  }
+
+  @Test
+  void theLastMajorityIsAskedAloneUntilAMemberOfItIsLate() {
+    var pauses = new ArrayList<CompletableFuture<Void>>();
+    var clock = afterOneRound(pauses);
+
+    var asked = clock.ask();
+    assertThat(members).extracting(m -> m.waiting.size()).containsExactly(1, 1, 0);
+    members.get(0).answerAll();
+    pauses.getLast().complete(null);
+    members.get(2).answerAll();
+    assertThat(asked).isCompleted();
+
+    members.get(1).answerAll();
+    assertThat(clock.ask()).isNotDone();
+    assertThat(members).extracting(m -> m.waiting.size()).containsExactly(1, 0, 1);
+  }
+
+  @Test
+  void aRefusalBringsInTheOthersWithoutAPause() {
+    var clock = afterOneRound(new ArrayList<>());
+    members.get(1).real.seal(1).join();
+
+    var asked = clock.ask();
+    members.forEach(SlowMember::answerAll);
+
+    assertThat(asked).isCompleted();
+  }
+
+  @Test
+  void aMajorityWhoseMachinesDisagreeIsNotKept() {
+    machines[0].set(9_000);
+    var clock = afterOneRound(new ArrayList<>());
+
+    assertThat(clock.ask()).isNotDone();
+
+    assertThat(members).allMatch(m -> m.waiting.size() == 1);
+  }
+
   @Test
   void aValueThatAMajorityShowsIsAgreedInOneRound() {
     var clock = three();

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.vecraft.common.Deadline;
@@ -61,9 +62,9 @@ public final class InternalServer implements AutoCloseable {
     this.streams = streams;
     var builder =
         InProcessServerBuilder.forName(inProcessName)
-            .executor(calls)
             .intercept(streams)
             .fallbackHandlerRegistry(services);
+    UnaryCalls.configure(builder, calls);
     tracing.server().forEach(builder::intercept);
     this.inProcess = builder.build().start();
   }
@@ -102,11 +103,10 @@ public final class InternalServer implements AutoCloseable {
     ExecutorService calls = Threads.executor("internal-call");
     var registry = new Services();
     var roles = new RoleCheck(callers);
-    services.forEach(service -> registry.add(roles.methods(service)));
+    services.forEach(service -> registry.add(methods(service, roles, calls)));
     var streams = new OpenStreams();
     var builder =
         NettyServerBuilder.forAddress(listen.toSocketAddress(), credentials)
-            .executor(calls)
             // The tails of a vanished client would count towards the limit for hours.
             .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
             .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
@@ -118,6 +118,7 @@ public final class InternalServer implements AutoCloseable {
             .intercept(streams)
             .intercept(roles)
             .fallbackHandlerRegistry(registry);
+    UnaryCalls.configure(builder, calls);
     tracing.server().forEach(builder::intercept);
     try {
       return new InternalServer(
@@ -131,7 +132,14 @@ public final class InternalServer implements AutoCloseable {
 
   /** Serves one more service from now on. */
   public void add(BindableService service) {
-    services.add(roles.methods(service));
+    services.add(methods(service, roles, calls));
+  }
+
+  private static ServerServiceDefinition methods(
+      BindableService service, RoleCheck roles, ExecutorService calls) {
+    Set<String> nonBlocking =
+        service instanceof NonBlocking quick ? quick.nonBlockingMethods() : Set.of();
+    return UnaryCalls.of(roles.methods(service), nonBlocking, calls);
   }
 
   /** Lets calls of these services fail as unavailable while they are not served. */

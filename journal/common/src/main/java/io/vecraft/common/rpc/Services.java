@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Safe for concurrent use.
  */
 final class Services extends HandlerRegistry {
-  private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
+  static final MethodDescriptor.Marshaller<InputStream> UNREAD =
       new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(InputStream value) {

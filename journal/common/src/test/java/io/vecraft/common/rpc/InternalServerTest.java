@@ -8,6 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.hooks.VanishingProxy;
 import io.vecraft.proto.journal.JournalServiceGrpc;
+import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.StatusRequest;
 import io.vecraft.proto.journal.StatusResponse;
@@ -30,6 +31,11 @@ class InternalServerTest {
       ((ServerCallStreamObserver<PullResponse>) observer)
           .setOnCancelHandler(() -> tailCancelled.complete(null));
       observer.onNext(PullResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void pull(PullRequest request, StreamObserver<PullResponse> observer) {
+      throw new IllegalStateException("a mistake of the service");
     }
 
     @Override
@@ -57,6 +63,25 @@ class InternalServerTest {
       assertThatThrownBy(tail::next).hasMessageStartingWith("UNAVAILABLE");
       assertThat(tailCancelled).succeedsWithin(Duration.ofMinutes(1));
       assertThat(stub.withWaitForReady().status(StatusRequest.getDefaultInstance())).isNotNull();
+    }
+  }
+
+  @Test
+  void aCallThatBlocksHoldsUpNoOtherOfItsConnection() throws Exception {
+    HostAndPort any = HostAndPort.of("127.0.0.1:0");
+    try (var server = InternalServer.start(any, Optional.empty(), List.of(new Service()));
+        var channels = new InternalChannels(Optional.empty())) {
+      Channel channel = channels.to(any.withPort(server.port()));
+      var status =
+          JournalServiceGrpc.newFutureStub(channel).status(StatusRequest.getDefaultInstance());
+      statusAsked.join();
+
+      var stub = JournalServiceGrpc.newBlockingStub(channel);
+      assertThatThrownBy(() -> stub.pull(PullRequest.getDefaultInstance()))
+          .hasMessage("UNKNOWN: the call failed; see the log");
+
+      tailCancelled.complete(null);
+      assertThat(status.get()).isEqualTo(StatusResponse.getDefaultInstance());
     }
   }
 

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.rpc.NonBlocking;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.clock.ClockAnswer;
 import io.vecraft.journal.clock.ClockMember;
@@ -14,6 +15,7 @@ import io.vecraft.proto.journal.ClockReply;
 import io.vecraft.proto.journal.ClockServiceGrpc;
 import io.vecraft.proto.journal.InstallRequest;
 import io.vecraft.proto.journal.SealRequest;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -24,13 +26,20 @@ import org.slf4j.LoggerFactory;
  * A {@link ClockMember} behind gRPC; for the internal port only: whoever may call {@code Advance}
  * can push the time of the whole cluster ahead.
  */
-public final class GrpcClockService extends ClockServiceGrpc.ClockServiceImplBase {
+public final class GrpcClockService extends ClockServiceGrpc.ClockServiceImplBase
+    implements NonBlocking {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcClockService.class);
 
   private final ClockMember member;
 
   public GrpcClockService(ClockMember member) {
     this.member = member;
+  }
+
+  /** A member answers it from memory, so no load on the process's other threads delays a stamp. */
+  @Override
+  public Set<String> nonBlockingMethods() {
+    return Set.of(ClockServiceGrpc.getAskMethod().getFullMethodName());
   }
 
   @Override

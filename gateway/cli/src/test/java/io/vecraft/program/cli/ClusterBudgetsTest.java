@@ -1,0 +1,162 @@
+package io.vecraft.program.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.io.Resources;
+import io.vecraft.program.local.ClusterShape;
+import io.vecraft.program.rest.RestClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Holds requests to a cluster in this process to the counts in cluster-budgets.csv. Background work
+ * only adds to a count, so the least of several requests is that of the request itself.
+ */
+@Isolated
+@Tag("etcd")
+@Tag("ci_tier")
+class ClusterBudgetsTest {
+  private static final String COLLECTION = "/v1/collections/c";
+  private static final int REPEATS = 30;
+  private static final int ROUNDS_MAX = 10;
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir Path directory;
+
+  private record Cost(long calls, long handOffs) {
+    Cost least(Cost other) {
+      return new Cost(Math.min(calls, other.calls), Math.min(handOffs, other.handOffs));
+    }
+
+    boolean isWithin(Cost budget) {
+      return least(budget).equals(this);
+    }
+  }
+
+  private record Sample(Instant sent, Instant answered, long threads) {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"compact", "separate"})
+  void requestsKeepTheirBudgets(String topology) throws IOException, InterruptedException {
+    boolean compact = topology.equals("compact");
+    int replicas = compact ? 3 : 1;
+    List<String[]> budgets =
+        Resources.readLines(Resources.getResource("cluster-budgets.csv"), StandardCharsets.UTF_8)
+            .stream()
+            .filter(line -> line.startsWith(topology))
+            .map(line -> line.split(" \\| "))
+            .toList();
+    var all = new SoftAssertions();
+    TrainingCluster.run(
+        directory,
+        Path.of(System.getenv().getOrDefault("VECRAFT_ETCD", "etcd")),
+        new ClusterShape(
+            3, 1, 1, 1, 1, replicas, 300, 1, 0, "", 1_000, false, List.of(), List.of(), compact),
+        endpoint -> {
+          try (RestClient api = filled(endpoint, replicas)) {
+            for (String[] row : budgets) {
+              var budget = new Cost(Long.parseLong(row[2]), Long.parseLong(row[3]));
+              Cost cost = least(api, row[1]);
+              for (int round = 1; round < ROUNDS_MAX && !cost.isWithin(budget); round++) {
+                cost = cost.least(least(api, row[1]));
+              }
+              System.out.printf("cost: %s | %s | %s%n", topology, row[1], cost);
+              // If none were seen, the recording would have missed them.
+              all.assertThat(cost.calls)
+                  .as("calls of a %s", row[1])
+                  .isBetween(Math.min(1, budget.calls), budget.calls);
+              all.assertThat(cost.handOffs)
+                  .as("hand-offs of a %s", row[1])
+                  .isLessThanOrEqualTo(budget.handOffs);
+            }
+          }
+        });
+    assertThat(budgets).isNotEmpty();
+    all.assertAll();
+  }
+
+  private static RestClient filled(URI endpoint, int replicas) {
+    var api = new RestClient(endpoint, Optional.empty(), PATIENCE, PATIENCE);
+    api.send(RestClient.Call.of("PUT", COLLECTION).body(RestClient.object().put("dimension", 2)));
+    await()
+        .atMost(PATIENCE)
+        .until(() -> api.get(COLLECTION).at("/shard_states/0/replicas").size() == replicas);
+    send(api, "write", 0);
+    send(api, "strong search", 0);
+    return api;
+  }
+
+  /** Each has another vector, so that the result cache answers none. */
+  private static void send(RestClient api, String request, long number) {
+    var body = RestClient.object();
+    if (request.equals("write")) {
+      body.putArray("vectors").addObject().put("id", "r").putArray("vector").add(1).add(number);
+      api.post(COLLECTION + "/vectors", body);
+      return;
+    }
+    body.put("consistency_level", request.equals("search") ? "eventual" : "strong");
+    body.putArray("vector").add(1).add(number);
+    JsonNode answer = api.post(COLLECTION + "/search", body);
+    assertThat(answer.path("results")).hasSize(1);
+  }
+
+  /** Work is handed over by starting a virtual thread, and threads are numbered in turn. */
+  private static long nextThread() {
+    return Thread.ofVirtual().unstarted(() -> {}).threadId();
+  }
+
+  private Cost least(RestClient api, String request) {
+    var samples = new ArrayList<Sample>();
+    List<Instant> calls;
+    try (var recording = new Recording()) {
+      recording
+          .enable("jdk.MethodTrace")
+          .withoutStackTrace()
+          .withoutThreshold()
+          .with("filter", "io.grpc.internal.ClientCallImpl::start");
+      recording.start();
+      for (int i = 0; i < REPEATS; i++) {
+        // What follows a write, such as its replay, ends before the next one.
+        LockSupport.parkNanos(Duration.ofMillis(request.equals("write") ? 30 : 0).toNanos());
+        Instant sent = Instant.now();
+        long before = nextThread();
+        send(api, request, before);
+        samples.add(new Sample(sent, Instant.now(), nextThread() - before - 1));
+      }
+      Path file = directory.resolve("calls.jfr");
+      recording.dump(file);
+      calls = RecordingFile.readAllEvents(file).stream().map(RecordedEvent::getStartTime).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return samples.stream()
+        .map(sample ->
+            new Cost(
+                calls.stream()
+                    .filter(at -> at.isAfter(sample.sent) && at.isBefore(sample.answered))
+                    .count(),
+                sample.threads))
+        .reduce(Cost::least)
+        .orElseThrow();
+  }
+}
