@@ -1,5 +1,7 @@
 package io.vecraft.e2e.storm;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -152,7 +154,11 @@ final class GrpcWire extends Wire {
             case DEADLINE_EXCEEDED -> 504;
             default -> 500;
           };
-      reply = reply(status, Objects.toString(headers.get("grpc-message"), ""));
+      // The details have the error code, which REST has in its body.
+      byte[] details =
+          Base64.getDecoder().decode(Objects.toString(headers.get("grpc-status-details-bin"), ""));
+      String message = Objects.toString(headers.get("grpc-message"), "");
+      reply = reply(status, message + new String(details, StandardCharsets.ISO_8859_1));
     }
   }
 
