@@ -281,6 +281,19 @@ def vanish() -> str:
     return f"These figures are of {origin('vanish')}.\n\n{table([*titles.values()], lines)}"
 
 
+def cluster() -> str:
+    report = read("cluster")
+    figures = ("cpu ms", "per s", "alone P50 ms", "compiling cores")
+    compared = ("search", "strong search", "write", "lone write", "idle", "memory")
+    return caption("cluster") + "\n".join(
+        [
+            columns(report["requests"], "system", "request", *figures),
+            columns(report["systems"], "system", "recall", "memory MiB", "idle cores"),
+            columns(report["ratios"], "system", "to", *compared),
+        ]
+    )
+
+
 FIGURES: dict[str, Callable[[], str]] = {
     **{f.__name__: f for f in (machine, summary, ratios, notebook, hybrid, libraries, server)},
     "protocols": lambda: cases(
@@ -301,6 +314,7 @@ FIGURES: dict[str, Callable[[], str]] = {
     "overload": overload,
     "restores": lambda: whole("restores", "restores"),
     "vanish": vanish,
+    "cluster": cluster,
     "matrix": matrix,
     "shards": lambda: latencies(read("matrix")["shards"], "shards"),
 }
