@@ -1,7 +1,5 @@
 package io.vecraft.e2e.storm;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -14,6 +12,8 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Objects;
 
 /** gRPC over HTTP/2, one call at a time. A client that pauses grants its stream no window. */
