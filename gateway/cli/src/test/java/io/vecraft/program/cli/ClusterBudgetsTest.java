@@ -145,7 +145,12 @@ class ClusterBudgetsTest {
       }
       Path file = directory.resolve("calls.jfr");
       recording.dump(file);
-      calls = RecordingFile.readAllEvents(file).stream().map(RecordedEvent::getStartTime).toList();
+      // Replicas begin to pull a write while its answer is on its way.
+      calls =
+          RecordingFile.readAllEvents(file).stream()
+              .filter(call -> !call.getThread().getJavaName().startsWith("replay-"))
+              .map(RecordedEvent::getStartTime)
+              .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
