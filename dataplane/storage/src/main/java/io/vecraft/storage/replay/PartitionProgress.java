@@ -79,9 +79,9 @@ public final class PartitionProgress implements AutoCloseable {
   }
 
   /**
-   * Somebody who is to wait for news of some partitions.
+   * A reader that waits for these partitions to advance.
    *
-   * @param closes whether it has them closed itself when it hears of a record
+   * @param closes whether it closes them itself when it is notified of a record
    */
   Reader reader(Collection<Integer> partitions, boolean closes) {
     return new Reader(List.copyOf(partitions), closes);

@@ -70,7 +70,7 @@ final class RatisInternals {
    * Lets a replica vote that has started while it was being added ({@code JoiningReplicaTest}).
    *
    * <p>Ratis would have it wait for a leader. But the others may have the final members already,
-   * and if these are two, nobody is elected without its vote. Raft allows any vote that is durable.
+   * and if these are two, no leader is elected without its vote. Raft allows any durable vote.
    */
   static void resumeJoining(RaftServer.Division division) {
     synchronized (division) {
