@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,11 +14,12 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import jdk.jfr.Event;
+import jdk.jfr.Name;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -53,7 +55,13 @@ class ClusterBudgetsTest {
     }
   }
 
-  private record Sample(Instant sent, Instant answered, long threads) {}
+  /** The recording's clock drifts from the system's, so requests are timed by the recording too. */
+  @Name(Request.NAME)
+  static final class Request extends Event {
+    static final String NAME = "vecraft.Request";
+
+    long threads;
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"compact", "separate"})
@@ -126,41 +134,45 @@ class ClusterBudgetsTest {
   }
 
   private Cost least(RestClient api, String request) {
-    var samples = new ArrayList<Sample>();
-    List<Instant> calls;
+    Map<Boolean, List<RecordedEvent>> events;
     try (var recording = new Recording()) {
       recording
           .enable("jdk.MethodTrace")
           .withoutStackTrace()
           .withoutThreshold()
           .with("filter", "io.grpc.internal.ClientCallImpl::start");
+      recording.enable(Request.class);
       recording.start();
       for (int i = 0; i < REPEATS; i++) {
         // What follows a write, such as its replay, ends before the next one.
         LockSupport.parkNanos(Duration.ofMillis(request.equals("write") ? 30 : 0).toNanos());
-        Instant sent = Instant.now();
+        var sample = new Request();
+        sample.begin();
         long before = nextThread();
         send(api, request, before);
-        samples.add(new Sample(sent, Instant.now(), nextThread() - before - 1));
+        sample.threads = nextThread() - before - 1;
+        sample.commit();
       }
       Path file = directory.resolve("calls.jfr");
       recording.dump(file);
       // Replicas begin to pull a write while its answer is on its way.
-      calls =
+      events =
           RecordingFile.readAllEvents(file).stream()
               .filter(call -> !call.getThread().getJavaName().startsWith("replay-"))
-              .map(RecordedEvent::getStartTime)
-              .toList();
+              .collect(partitioningBy(one -> one.getEventType().getName().equals(Request.NAME)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return samples.stream()
+    List<RecordedEvent> calls = events.get(false);
+    return events.get(true).stream()
         .map(sample ->
             new Cost(
                 calls.stream()
-                    .filter(at -> at.isAfter(sample.sent) && at.isBefore(sample.answered))
+                    .map(RecordedEvent::getStartTime)
+                    .filter(
+                        at -> at.isAfter(sample.getStartTime()) && at.isBefore(sample.getEndTime()))
                     .count(),
-                sample.threads))
+                sample.getLong("threads")))
         .reduce(Cost::least)
         .orElseThrow();
   }
