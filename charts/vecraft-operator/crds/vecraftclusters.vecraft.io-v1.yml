@@ -4534,6 +4534,14 @@ spec:
                   replicas: 2
                 description: "The query processors."
                 properties:
+                  host:
+                    description: "Where the query processors run: in a dedicated Deployment,\
+                      \ as when absent, or in each gateway, which saves every read\
+                      \ a call. There, replicas and resources have no effect."
+                    enum:
+                    - "Deployment"
+                    - "Gateway"
+                    type: "string"
                   pods:
                     description: "Settings of the query processors, in addition to\
                       \ spec.pods of the cluster."

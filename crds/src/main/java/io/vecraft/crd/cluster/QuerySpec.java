@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas how many; the {@code scale} subresource of the cluster sets it
  * @param resources of each
  * @param pods settings of the query processors, in addition to those of the cluster
+ * @param host where they run; absent: in a Deployment
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QuerySpec(
@@ -28,7 +29,12 @@ public record QuerySpec(
         @Nullable ResourceRequirements resources,
     @JsonPropertyDescription(
             "Settings of the query processors, in addition to spec.pods of the cluster.")
-        @Nullable PodSettings pods) {
+        @Nullable PodSettings pods,
+    @JsonPropertyDescription(
+            "Where the query processors run: in a dedicated Deployment, as when absent, or in each"
+                + " gateway, which saves every read a call. There, replicas and resources have no"
+                + " effect.")
+        @Nullable QueryHost host) {
   private static final int REPLICAS = 2;
 
   /** Two of them. */
@@ -36,5 +42,16 @@ public record QuerySpec(
 
   public QuerySpec {
     replicas = replicas == 0 ? REPLICAS : replicas;
+  }
+
+  /** In a Deployment. */
+  public QuerySpec(
+      int replicas, @Nullable ResourceRequirements resources, @Nullable PodSettings pods) {
+    this(replicas, resources, pods, null);
+  }
+
+  /** Whether each gateway has its own. */
+  public boolean runsInGateways() {
+    return host == QueryHost.GATEWAY;
   }
 }

@@ -31,7 +31,7 @@ public final class ClusterBench {
   public static final String SINGLE = "single";
   public static final String OPENSEARCH = "opensearch";
   public static final List<String> SYSTEMS =
-      List.of(SINGLE, "compact-1", "compact-3", "separate", OPENSEARCH);
+      List.of(SINGLE, "compact-1", "compact-3", "separate", "query-in-gateway", OPENSEARCH);
 
   /** The time of a compiler thread that has ended could not be told from the rest. */
   static final String STEADY_COMPILERS = "-XX:-UseDynamicNumberOfCompilerThreads";
@@ -103,7 +103,9 @@ public final class ClusterBench {
       case SINGLE -> VecraftContestant.single(harness);
       case "compact-1" -> VecraftContestant.cluster(harness, 1, "--compact", "--journal=1");
       case "compact-3" -> VecraftContestant.cluster(harness, 2, "--compact");
-      default -> VecraftContestant.cluster(harness, 2, "--storage=2", "--query=1", "--gateways=1");
+      case "separate" ->
+          VecraftContestant.cluster(harness, 2, "--storage=2", "--query=1", "--gateways=1");
+      default -> VecraftContestant.cluster(harness, 2, "--storage=2", "--query=0", "--gateways=1");
     };
   }
 

@@ -196,7 +196,9 @@ final class ClusterLayout {
   private void addGateway(int n) {
     String name = "gateway-" + n;
     String host = nextHost();
-    var arguments = new ArrayList<>(List.of("gateway"));
+    var arguments =
+        new ArrayList<>(
+            shape.queries() == 0 ? List.of("serve", "--roles=gateway,query") : List.of("gateway"));
     arguments.addAll(gatewayOptions(n, host));
     arguments.addAll(common(name, host, port(INTERNAL_PORT), 0));
     add(name, "gateway", host, endpoints.getLast() + "/readyz", running(arguments));

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param journals replicas of each partition, an odd number
  * @param storages storage nodes
- * @param queries query processors
+ * @param queries query processors; with 0, each gateway has its own
  * @param gateways gateways
  * @param controls control processes, of which one controls; 0 for none
  * @param replicas of a shard whose collection says nothing
@@ -48,7 +48,9 @@ public record ClusterShape(
   public ClusterShape {
     require("journal", journals);
     require("storage", storages);
-    require("query", queries);
+    if (queries != 0) {
+      require("query", queries);
+    }
     require("gateways", gateways);
     if (controls != 0) {
       require("control", controls);

@@ -25,10 +25,13 @@ final class QueryRole {
     ClusterAccess cluster = node.cluster().access();
     node.add(ClockSampler.start(cluster.clock(), ClockSampler.PAUSE));
     var query = node.add(new QueryCoordinator(EngineConfigs.query(limits), cluster));
-    var service = new GrpcQueryService(query, node.admission());
-    node.serve(List.of(service), service::inFlight);
+    // A process that faces clients and keeps no data needs no internal port.
+    if (!node.roles().all().equals(List.of(ProcessRole.QUERY, ProcessRole.GATEWAY))) {
+      var service = new GrpcQueryService(query, node.admission());
+      node.serve(List.of(service), service::inFlight);
+      node.register(ProcessRole.QUERY, node.address());
+    }
     node.report(ProcessRole.QUERY, List.of(reachable(node.cluster().storage())));
-    node.register(ProcessRole.QUERY, node.address());
     return query;
   }
 

@@ -50,6 +50,11 @@ public final class AdmittedPods {
     return container(set).map(Container::getArgs).orElse(List.of());
   }
 
+  /** The same in a Pod. */
+  public static List<String> arguments(Pod pod) {
+    return container(pod).map(Container::getArgs).orElse(List.of());
+  }
+
   /** Its requests and limits. */
   public static Optional<ResourceRequirements> resources(StatefulSet set) {
     return container(set).map(Container::getResources);

@@ -32,6 +32,7 @@ import io.vecraft.operator.cluster.pods.Workloads;
 import io.vecraft.operator.cluster.storage.StorageHeap;
 import io.vecraft.operator.cluster.storage.StoragePlan;
 import io.vecraft.operator.cluster.storage.StorageSet;
+import io.vecraft.operator.cluster.topology.TopologyStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -248,7 +249,8 @@ final class ClusterObjects {
             List.of(),
             query.resources(),
             PodProcess.settings(query.pods()));
-    int replicas = shape.separate() ? query.replicas() : shape.trial() ? 1 : 0;
+    int replicas =
+        shape.separate() && !query.runsInGateways() ? query.replicas() : shape.trial() ? 1 : 0;
     return Stream.of(
             deployment(Component.QUERY, replicas, process.template(names, spec)),
             Stream.of(
@@ -270,17 +272,18 @@ final class ClusterObjects {
 
   private Stream<HasMetadata> gateway() {
     var gateway = spec.gateway();
+    boolean hasQuery = spec.query().runsInGateways();
     var process =
         new PodProcess(
             Component.GATEWAY,
-            List.of("gateway"),
+            hasQuery ? List.of("serve", TopologyStep.GATEWAY_WITH_QUERY) : List.of("gateway"),
             roles.gatewayArguments(),
             GATEWAY_HEAP,
             roles.gatewayPorts(),
             roles.gatewayMounts(),
             roles.gatewayVolumes(),
             gateway.resources(),
-            PodProcess.settings(gateway.pods()));
+            PodProcess.settings(hasQuery ? spec.query().pods() : null, gateway.pods()));
     PodTemplateSpec pod =
         IssuerFiles.mountedIn(process.template(names, spec), names, spec.authentication());
     Service service =

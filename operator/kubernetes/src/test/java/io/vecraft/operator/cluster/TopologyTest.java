@@ -84,6 +84,24 @@ class TopologyTest {
   }
 
   @Test
+  void theQueryPodsStayUntilTheLastGatewayHasItsOwn() throws IOException {
+    settle(IMAGE);
+    main.putPod("/deployments/main-gateway", "former");
+    String hosted = IMAGE + ", query: {host: Gateway}";
+    assertThat(settle(hosted).condition("TopologyReady").orElseThrow().holds()).isFalse();
+    assertThat(workloads()).contains("main-query");
+
+    main.putPod("/deployments/main-gateway", "present");
+    main.kubernetes.remove("/pods/former");
+    settle(hosted);
+    assertThat(workloads()).doesNotContain("main-query");
+    assertThat(main.pass(hosted).condition("QueryReady").orElseThrow().holds()).isTrue();
+
+    main.pass(IMAGE);
+    assertThat(workloads()).contains("main-query");
+  }
+
+  @Test
   void theClaimsRememberHowAJournalBegan() throws IOException {
     String one = IMAGE + ", journal: {replicas: 1}";
     settle(one);

@@ -60,6 +60,9 @@ class CompactClusterTest implements TellWhy.Teller {
         "the replicas are on the separate nodes",
         SHARD_REPLICAS,
         Set.copyOf(THREE.stream().map(pod -> pod + "-storage").toList()));
+    load.during("the gateways take over the queries", () -> hostQueries("Gateway"));
+    assertThat(cluster.pods("query")).isEmpty();
+    load.during("the queries get their own Pods again", () -> hostQueries("Deployment"));
     load.during("the roles merge", () -> become("Compact"));
 
     cluster.scale("journal", 1);
@@ -100,6 +103,11 @@ class CompactClusterTest implements TellWhy.Teller {
   private void become(String topology) {
     set("topology", topology);
     cluster.awaitSettled("the topology " + topology);
+  }
+
+  private void hostQueries(String host) {
+    cluster.change(spec -> ((ObjectNode) spec).withObject("/query").put("host", host));
+    cluster.awaitSettled("the query processors in the " + host);
   }
 
   private void set(String field, String value) {

@@ -162,7 +162,7 @@ final class LiveCluster {
         + spec.journal().replicas()
         + spec.journal().dataNodeCount()
         + spec.storage().replicas()
-        + spec.query().replicas()
+        + (spec.query().runsInGateways() ? 0 : spec.query().replicas())
         + spec.gateway().replicas()
         + (spec.control().host() == ControlHost.DEPLOYMENT ? spec.control().replicas() : 0);
   }

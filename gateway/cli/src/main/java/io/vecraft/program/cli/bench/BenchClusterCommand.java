@@ -36,8 +36,8 @@ final class BenchClusterCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "SYSTEM",
       description =
-          "Of single, compact-1, compact-3, separate and opensearch, separated by commas; all by"
-              + " default.")
+          "Of single, compact-1, compact-3, separate, query-in-gateway and opensearch, separated"
+              + " by commas; all by default.")
   List<String> only = List.of();
 
   @Option(

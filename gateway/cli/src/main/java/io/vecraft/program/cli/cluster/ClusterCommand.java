@@ -153,7 +153,7 @@ public final class ClusterCommand implements Runnable {
         names = "--query",
         defaultValue = "2",
         paramLabel = "N",
-        description = "Query processors.")
+        description = "Query processors; with 0, each gateway has its own.")
     int queries = 2;
 
     @Option(names = "--gateways", defaultValue = "2", paramLabel = "N", description = "Gateways.")

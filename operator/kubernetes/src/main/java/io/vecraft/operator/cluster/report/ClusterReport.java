@@ -406,7 +406,8 @@ public final class ClusterReport {
           .orElse(nodes)
           .add("StorageReady", areas);
     }
-    role.apply(Component.QUERY).add("QueryReady", areas);
+    role.apply(resource.getSpec().query().runsInGateways() ? Component.GATEWAY : Component.QUERY)
+        .add("QueryReady", areas);
     role.apply(Component.GATEWAY).add("GatewayReady", areas);
     control(role.apply(Component.CONTROL), observed).add("ControlReady", areas);
     switch (observed.roll()) {

@@ -2,6 +2,8 @@ package io.vecraft.operator.cluster.topology;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -11,6 +13,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ControlHost;
 import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.operator.apply.AdmittedPods;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.Founding;
@@ -26,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +42,14 @@ import java.util.stream.Stream;
  *   <li>To merge them, the journal's Pods are rolled to all roles, the Deployments are deleted, and
  *       the separate storage nodes are drained like an unused pool.
  *   <li>The journal grows by itself once its further Pods run. This step only waits for that.
+ *   <li>Gateways that get their own query processors are rolled before the dedicated ones are
+ *       deleted. The way back needs no step, since a gateway is not ready without one.
  * </ul>
  */
 public final class TopologyStep {
+  /** The argument of gateways that have their own query processor. */
+  public static final String GATEWAY_WITH_QUERY = "--roles=gateway,query";
+
   private static final String CONDITION = "TopologyReady";
 
   private final KubernetesClient client;
@@ -96,6 +105,8 @@ public final class TopologyStep {
       attempt("Merging", this::merge);
     } else if (shape.hasAllRoles()) {
       attempt("Separating", this::separate);
+    } else if (spec.query().runsInGateways()) {
+      attempt("Merging", this::deleteQueryPods);
     }
     return shape;
   }
@@ -161,7 +172,8 @@ public final class TopologyStep {
 
   private Optional<String> separate() throws GatewayException {
     if (ready(Component.STORAGE) < spec.storage().replicas()
-        || !Stream.of(Component.QUERY, Component.GATEWAY).allMatch(this::runs)
+        || !runs(Component.GATEWAY)
+        || !(runs(Component.QUERY) || spec.query().runsInGateways())
         || !(runs(Component.CONTROL) || spec.control().host() == ControlHost.OPERATOR)) {
       return Optional.of("the separate Pods are not ready yet");
     }
@@ -208,6 +220,33 @@ public final class TopologyStep {
         .flatMap(component -> observed.deployment(component).stream())
         .forEach(deployment -> client.resource(deployment).delete());
     return Optional.empty();
+  }
+
+  /** A gateway that is terminating still serves, and so it still counts. */
+  private Optional<String> deleteQueryPods() {
+    Optional<Deployment> query = observed.deployment(Component.QUERY);
+    if (query.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean areNeeded =
+        client
+            .pods()
+            .inNamespace(names.namespace())
+            .withLabels(names.selector(Component.GATEWAY))
+            .list()
+            .getItems()
+            .stream()
+            .filter(pod -> !Set.of("Failed", "Succeeded").contains(phase(pod)))
+            .anyMatch(pod -> !AdmittedPods.arguments(pod).contains(GATEWAY_WITH_QUERY));
+    if (areNeeded) {
+      return Optional.of("the gateways get their own query processors");
+    }
+    client.resource(query.get()).delete();
+    return Optional.empty();
+  }
+
+  private static String phase(Pod pod) {
+    return Optional.ofNullable(pod.getStatus()).map(PodStatus::getPhase).orElse("");
   }
 
   private List<String> storageNodes() {
