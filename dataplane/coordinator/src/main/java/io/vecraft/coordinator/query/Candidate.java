@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param orderValue at which an order by each value has it; else without a value
  */
 record Candidate(String id, float score, List<SourceScore> scores, FilterValue orderValue) {
-  private static final Comparator<Candidate> BEST_FIRST =
+  static final Comparator<Candidate> BEST_FIRST =
       (a, b) -> {
         int better = CollectionMetric.compare(a.score, a.distance(), b.score, b.distance());
         return better != 0 ? better : ValueOrder.IDS.compare(a.id, b.id);

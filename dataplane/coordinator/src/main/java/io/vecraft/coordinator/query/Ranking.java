@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.proto.query.SourceScore;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,13 @@ record Ranking(List<Candidate> hits, boolean cut) {
     Set<String> known = front.byId().keySet();
     Stream<Candidate> rest = hits.stream().filter(hit -> !known.contains(hit.id()));
     return new Ranking(Stream.concat(front.hits.stream(), rest).toList(), cut);
+  }
+
+  /** The same with the best first between two positions, in a list that has distances. */
+  Ranking sorted(int from, int to) {
+    var all = new ArrayList<>(hits);
+    all.subList(Math.min(from, all.size()), Math.min(to, all.size())).sort(Candidate.BEST_FIRST);
+    return new Ranking(all, cut);
   }
 
   List<String> ids() {

@@ -188,24 +188,47 @@ final class TreeRun {
 
   /** A source alone can be read beyond its candidates, as no score depends on them. */
   private void readSource(Source source, int depth) {
+    int candidates = source.options().candidates();
+    QueryNode node = request.getQuery();
+    // A shard that is scanned for many records may be walked for few.
+    boolean mayWalk =
+        source.hasDistances() && !node.getNearest().getExact() && !node.getRecommend().getExact();
+    if (!mayWalk || groups.isPresent()) {
+      source.read(
+          depth,
+          Optional.empty(),
+          list -> {
+            countCandidates(list.first(candidates));
+            cutPage(list, depth, Optional.of(source));
+          });
+      return;
+    }
     source.read(
-        depth,
+        candidates,
         Optional.empty(),
         list -> {
-          countCandidates(list.first(source.options().candidates()));
+          countCandidates(list);
           int k = request.getK();
-          // A shard that is scanned for many records may be walked for few.
-          boolean mayWalk = !request.getQuery().getNearest().getExact();
-          boolean mayDiffer = request.getShortFirstPage() && mayWalk && k > 0 && k < depth;
-          if (!mayDiffer || groups.isPresent()) {
-            cutPage(list, depth, Optional.of(source));
-            return;
+          if (request.getShortFirstPage() && k > 0 && k < candidates) {
+            source.read(
+                k, Optional.empty(), first -> readOn(source, list.after(first), candidates));
+          } else {
+            readOn(source, list, candidates);
           }
-          // The shorter walk of the first page may miss a record that this one has found. With its
-          // records in front, no page repeats or skips one.
-          source.read(
-              k, Optional.empty(), first -> cutPage(list.after(first), depth, Optional.empty()));
         });
+  }
+
+  /**
+   * A longer walk may find a record that a shorter one has missed, which would shift all ranks. So
+   * every page reads to the same depths in turn, and each of these only adds records at the end.
+   */
+  private void readOn(Source source, Ranking known, int depth) {
+    if (depth >= end || !known.cut()) {
+      cutPage(known.sorted(request.getOffset(), end), depth, Optional.empty());
+    } else {
+      int next = Math.min(2 * depth, QueryLimits.CANDIDATES_MAX);
+      source.read(next, Optional.empty(), list -> readOn(source, list.after(known), next));
+    }
   }
 
   /** The words below a boost at the root, if nothing narrows their matches. */

@@ -48,7 +48,7 @@ final class ElementTests {
     };
   }
 
-  private static Optional<GeoPoint> place(byte[] metadata, Elements.Element element) {
+  static Optional<GeoPoint> place(byte[] metadata, Elements.Element element) {
     try {
       return element.isObject()
           ? GeoPoint.of(MAPPER.readTree(metadata, element.from(), element.to() - element.from()))

@@ -93,6 +93,14 @@ public record FieldPath(List<String> keys, List<Step> steps) {
     return new FieldPath(Stream.concat(keys.stream(), Stream.of(key)).toList(), steps);
   }
 
+  /** This path, continued by another. */
+  public FieldPath then(FieldPath rest) {
+    Stream<Step> later = rest.steps.stream().map(s -> new Step(keys.size() + s.after, s.index));
+    return new FieldPath(
+        Stream.concat(keys.stream(), rest.keys.stream()).toList(),
+        Stream.concat(steps.stream(), later).toList());
+  }
+
   /** This path, continued to each element of an array. */
   public FieldPath each() {
     return element(Step.EACH);

@@ -11,6 +11,12 @@ public sealed interface GeoArea {
   /** Whether a point is in the area; safe for many threads. */
   Predicate<GeoPoint> compile();
 
+  /** A box around the area, but for rounding. */
+  Bounds bounds();
+
+  /** Degrees. Longitudes continue beyond the date line, so that east is never below west. */
+  record Bounds(double south, double north, double west, double east) {}
+
   /** From the western corner eastward to the other one. */
   record Box(GeoPoint southWest, GeoPoint northEast) implements GeoArea {
     public Box {
@@ -26,6 +32,12 @@ public sealed interface GeoArea {
           point.lat() >= southWest.lat()
               && point.lat() <= northEast.lat()
               && (spans(point.lon()) || (Math.abs(point.lon()) == 180 && spans(-point.lon())));
+    }
+
+    @Override
+    public Bounds bounds() {
+      double east = northEast.lon() + (northEast.lon() < southWest.lon() ? 360 : 0);
+      return new Bounds(southWest.lat(), northEast.lat(), southWest.lon(), east);
     }
 
     private boolean spans(double lon) {
@@ -47,6 +59,19 @@ public sealed interface GeoArea {
     public Predicate<GeoPoint> compile() {
       return point -> center.metersTo(point) <= meters;
     }
+
+    @Override
+    public Bounds bounds() {
+      double angle = Math.min(Math.PI, meters / GeoPoint.EARTH_RADIUS_M);
+      double south = center.lat() - Math.toDegrees(angle);
+      double north = center.lat() + Math.toDegrees(angle);
+      // Near a pole the circle has every longitude, or rounding could hide some.
+      double width =
+          Math.max(-south, north) > 89.9
+              ? 180
+              : Math.toDegrees(Math.asin(Math.sin(angle) / Math.cos(Math.toRadians(center.lat()))));
+      return new Bounds(south, north, center.lon() - width, center.lon() + width);
+    }
   }
 
   /** Within the first ring and outside the others; see {@link GeoRing} for the edges. */
@@ -57,6 +82,11 @@ public sealed interface GeoArea {
         throw new IllegalArgumentException("a polygon has no points");
       }
       rings.forEach(GeoRing::of);
+    }
+
+    @Override
+    public Bounds bounds() {
+      return GeoRing.of(rings.getFirst()).bounds();
     }
 
     @Override

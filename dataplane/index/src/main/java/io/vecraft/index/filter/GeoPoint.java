@@ -1,12 +1,13 @@
 package io.vecraft.index.filter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
 
 /** A place on the earth, in degrees. */
 public record GeoPoint(double lat, double lon) {
   /** The mean radius of the earth. */
-  private static final double EARTH_RADIUS_M = 6_371_008.8;
+  static final double EARTH_RADIUS_M = 6_371_008.8;
 
   /**
    * Checks the ranges.
@@ -34,6 +35,13 @@ public record GeoPoint(double lat, double lon) {
     return lat.isNumber() && lon.isNumber() && isPlace(lat.doubleValue(), lon.doubleValue())
         ? Optional.of(new GeoPoint(lat.doubleValue(), lon.doubleValue()))
         : Optional.empty();
+  }
+
+  /** The places that a condition on a field sees in a record. */
+  public static List<GeoPoint> allIn(byte[] metadata, FieldPath field) {
+    return Elements.of(metadata, field).list().stream()
+        .flatMap(element -> ElementTests.place(metadata, element).stream())
+        .toList();
   }
 
   private static JsonNode first(JsonNode json, String... keys) {

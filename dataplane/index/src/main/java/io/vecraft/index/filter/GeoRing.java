@@ -59,6 +59,11 @@ final class GeoRing {
     return ring;
   }
 
+  GeoArea.Bounds bounds() {
+    return new GeoArea.Bounds(
+        latRange.getMin(), latRange.getMax(), lonRange.getMin(), lonRange.getMax());
+  }
+
   Place locate(GeoPoint point) {
     if (point.lat() < latRange.getMin() || point.lat() > latRange.getMax()) {
       return Place.OUTSIDE;

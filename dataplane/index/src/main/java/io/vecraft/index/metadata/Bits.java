@@ -1,7 +1,8 @@
 package io.vecraft.index.metadata;
 
+import java.util.Arrays;
 import java.util.function.IntConsumer;
-import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.Container;
 import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.Util;
 
@@ -51,6 +52,9 @@ record Bits(long[] certain, long[] possible) {
   }
 
   private static long[] and(long[] a, long[] b) {
+    if (a == NOTHING || b == NOTHING) {
+      return NOTHING;
+    }
     long[] out = new long[WORDS];
     for (int i = 0; i < WORDS; i++) {
       out[i] = a[i] & b[i];
@@ -59,6 +63,9 @@ record Bits(long[] certain, long[] possible) {
   }
 
   private static long[] or(long[] a, long[] b) {
+    if (a == NOTHING || b == NOTHING) {
+      return a == NOTHING ? b : a;
+    }
     long[] out = new long[WORDS];
     for (int i = 0; i < WORDS; i++) {
       out[i] = a[i] | b[i];
@@ -78,26 +85,25 @@ record Bits(long[] certain, long[] possible) {
     bits[row >>> 6] |= 1L << row;
   }
 
-  static void clear(long[] bits, int row) {
-    bits[row >>> 6] &= ~(1L << row);
+  /** Sets the bits of all rows from one on. */
+  static void setFrom(long[] bits, int row) {
+    Util.setBitmapRange(bits, row, BLOCK_ROWS);
+  }
+
+  static boolean isEmpty(long[] bits) {
+    return Arrays.equals(bits, NOTHING);
+  }
+
+  static long[] of(Container block) {
+    long[] bits = new long[WORDS];
+    block.copyBitmapTo(bits, 0);
+    return bits;
   }
 
   /** The bits of those rows from {@code first} to {@code last}, which are in one block. */
   static long[] of(RoaringBitmap rows, int first, int last) {
-    long[] bits = new long[WORDS];
-    PeekableIntIterator all = rows.getIntIterator();
-    all.advanceIfNeeded(first);
-    while (all.hasNext() && all.peekNext() <= last) {
-      set(bits, all.next() & 0xFFFF);
-    }
-    return bits;
-  }
-
-  /** The bits of the first rows of a block, or of all. */
-  static long[] first(int rows) {
-    long[] bits = new long[WORDS];
-    Util.setBitmapRange(bits, 0, Math.min(rows, BLOCK_ROWS));
-    return bits;
+    Container block = rows.selectRange(first, last + 1L).getContainerPointer().getContainer();
+    return block == null ? new long[WORDS] : of(block);
   }
 
   /** Removes the bits that {@code others} has too, and returns them. */

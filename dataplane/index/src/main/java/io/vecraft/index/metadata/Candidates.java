@@ -1,79 +1,57 @@
 package io.vecraft.index.metadata;
 
+import java.util.Arrays;
+import java.util.function.IntConsumer;
+import org.roaringbitmap.BitmapContainer;
+import org.roaringbitmap.ContainerPointer;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What a {@link MetadataIndex} knows about a filter: rows that certainly match, and rows that may.
- * Covers the rows below {@link #bound()}; later rows may match too. Immutable.
+ * What indexes know about a filter, among some rows. The sets are not to be changed.
+ *
+ * @param possible has every row that matches
+ * @param certain a part of these, each of which matches; the same object if there are no others
+ * @param parsed is to be told how many rows a matcher has read because the indexes left them open
  */
-public final class Candidates {
-  private final RoaringBitmap possible;
-  private final RoaringBitmap certain;
-  private final int bound;
-  private final boolean narrowed;
-
-  Candidates(RoaringBitmap possible, RoaringBitmap certain, int bound, boolean narrowed) {
-    this.possible = possible;
-    this.certain = certain;
-    this.bound = bound;
-    this.narrowed = narrowed;
+public record Candidates(RoaringBitmap possible, RoaringBitmap certain, IntConsumer parsed) {
+  /** Where no index is asked, and each of the rows matches or only may match. */
+  public static Candidates among(RoaringBitmap rows, boolean match) {
+    return new Candidates(rows, match ? rows : new RoaringBitmap(), _ -> {});
   }
 
-  /**
-   * The candidates of a filter where no rows but these can match, now or later.
-   *
-   * @param all whether each of them does
-   */
-  public static Candidates among(RoaringBitmap rows, boolean all) {
-    return new Candidates(rows, all ? rows : new RoaringBitmap(), Integer.MAX_VALUE, true);
+  static Candidates of(FilterPlan plan, RoaringBitmap among, IntConsumer parsed) {
+    if (!plan.narrows()) {
+      return new Candidates(among, new RoaringBitmap(), parsed);
+    }
+    var possible = new RoaringBitmap();
+    var certain = new RoaringBitmap();
+    boolean exact = true;
+    for (ContainerPointer block = among.getContainerPointer();
+        block.getContainer() != null;
+        block.advance()) {
+      Bits bits = plan.evaluate(block.key(), Bits.of(block.getContainer()));
+      append(possible, block.key(), bits.possible());
+      if (exact && !bits.isExact() && !Arrays.equals(bits.certain(), bits.possible())) {
+        exact = false;
+        certain = possible.selectRange(0, (long) block.key() << 16);
+      }
+      if (!exact) {
+        append(certain, block.key(), bits.certain());
+      }
+    }
+    return new Candidates(possible, exact ? possible : certain, parsed);
   }
 
-  /** The same where no rows but these can match, now or later. */
-  public Candidates within(RoaringBitmap rows) {
-    RoaringBitmap may = RoaringBitmap.and(possible, rows);
-    RoaringBitmap uncovered = rows.selectRange(bound, Integer.MAX_VALUE);
-    RoaringBitmap must = exact() && uncovered.isEmpty() ? may : RoaringBitmap.and(certain, rows);
-    may.or(uncovered);
-    return new Candidates(may, must, Integer.MAX_VALUE, true);
-  }
-
-  /** Rows below it are covered. */
-  public int bound() {
-    return bound;
-  }
-
-  /** Every matching row below the bound is in it. Not to be changed. */
-  public RoaringBitmap possible() {
-    return possible;
-  }
-
-  /** Every row in it matches. A subset of {@link #possible()}. Not to be changed. */
-  public RoaringBitmap certain() {
-    return certain;
+  private static void append(RoaringBitmap into, char block, long[] bits) {
+    if (!Bits.isEmpty(bits)) {
+      // The container is converted when it is repaired: to an array when it holds few rows.
+      into.append(block, new BitmapContainer(bits, -1).repairAfterLazy());
+    }
   }
 
   /** Whether the possible rows are exactly the matching ones, so that no matcher is needed. */
+  @SuppressWarnings("ReferenceEquality")
   public boolean exact() {
     return certain == possible;
-  }
-
-  /** Whether the filter is on a declared field at all; else every row is possible. */
-  public boolean narrowed() {
-    return narrowed;
-  }
-
-  /** Whether a row may match; true from the bound on. */
-  public boolean mayMatch(int row) {
-    return row >= bound || possible.contains(row);
-  }
-
-  /** Whether a row matches without asking a matcher. */
-  public boolean mustMatch(int row) {
-    return certain.contains(row);
-  }
-
-  /** Share of {@code rows} rows that may match, 0 to 1; 1 when there is no row. */
-  public double selectivity(int rows) {
-    return rows == 0 ? 1.0 : Math.min(1.0, possible.getLongCardinality() / (double) rows);
   }
 }

@@ -62,6 +62,15 @@ final class FieldKeys {
     return seconds * 1_000_000L + instant.getNano() / 1_000;
   }
 
+  /** A key that differs by less than 1 from that of a number, or of so many microseconds. */
+  static long near(FieldType type, BigDecimal number) {
+    return type == FieldType.FLOAT
+        ? floating(Double.parseDouble(number.toString()))
+        : number.abs().compareTo(BigDecimal.ONE) < 0
+            ? 0
+            : number.max(LONG_MIN).min(LONG_MAX).longValue();
+  }
+
   /** The value of a key that is exact, of any type but keyword. */
   static Value value(FieldType type, long key) {
     return switch (type) {

@@ -3,24 +3,36 @@ package io.vecraft.index.metadata;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.Filter.Value;
+import io.vecraft.index.filter.GeoArea;
 import io.vecraft.index.filter.LikePattern;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.metadata.FilterPlan.Leaf;
 import io.vecraft.index.metadata.FilterPlan.Not;
 import io.vecraft.index.metadata.FilterPlan.Parts;
+import io.vecraft.index.metadata.IndexKey.Places;
+import io.vecraft.index.metadata.LeafQuery.Range;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Makes the plan of a filter. A plan joined with {@link #UNKNOWN} by "and" names the rows that may
  * match, and by "or" those that certainly do.
  *
+ * @param indexes is asked for each index that would help
  * @param known the rows of a condition on ids or words, where the caller has looked them up
  */
-record FilterPlanner(MetadataSchema schema, Function<Filter, Optional<RoaringBitmap>> known) {
+record FilterPlanner(
+    MetadataSchema schema,
+    Function<IndexKey, Optional<IndexView>> indexes,
+    Function<Filter, Optional<RoaringBitmap>> known) {
   private static final FilterPlan UNKNOWN = new FilterPlan.Unknown();
+
+  /** Every index knows which rows have its field, and this one takes least memory. */
+  private static final FieldType PRESENCE = FieldType.BOOL;
 
   FilterPlan plan(Filter filter) {
     return switch (filter) {
@@ -29,20 +41,19 @@ record FilterPlanner(MetadataSchema schema, Function<Filter, Optional<RoaringBit
       case Filter.AtLeast(int count, List<Filter> parts) ->
           new FilterPlan.AtLeast(count, plans(parts));
       case Filter.Not(Filter part) -> new Not(plan(part));
-      case Filter.Compare(FieldPath field, Filter.Operator operator, Filter.Value value) ->
-          declared(field, type -> new Leaf(LeafQuery.compare(field, type, operator, value)));
-      case Filter.In in -> declared(in.field(), type -> new Leaf(LeafQuery.in(in, type)));
-      case Filter.Exists(FieldPath field) -> declared(field, type -> exists(field, type));
-      case Filter.Except except -> declared(except.field(), type -> except(except, type));
-      case Filter.Like like -> declared(like.field(), type -> like(like, type));
-      case Filter.Size size -> declared(size.field(), type -> size(size, type));
+      case Filter.Compare(FieldPath field, Filter.Operator operator, Value value) ->
+          leaf(LeafQuery.compare(field, type(field, List.of(value)), operator, value));
+      case Filter.In in -> leaf(LeafQuery.in(in, type(in.field(), in.values())));
+      case Filter.Exists(FieldPath field) -> exists(field);
+      case Filter.Except except -> except(except);
+      case Filter.Like like -> like(like);
+      case Filter.Size size -> size(size);
       case Filter.ElemMatch match -> elemMatch(match);
-      case Filter.Geo geo -> amongPresent(geo.field());
+      case Filter.Geo geo -> and(within(geo.field(), geo.area().bounds()), UNKNOWN);
       case Filter.Words words -> rows(words).orElseGet(() -> amongPresent(words.field()));
       case Filter.Tokens tokens -> amongPresent(tokens.field());
       case Filter.Ids ids -> rows(ids).orElse(UNKNOWN);
-      case Filter.HasVector vector -> UNKNOWN;
-      case Filter.Null isNull -> UNKNOWN;
+      case Filter.HasVector _, Filter.Null _ -> UNKNOWN;
     };
   }
 
@@ -54,64 +65,127 @@ record FilterPlanner(MetadataSchema schema, Function<Filter, Optional<RoaringBit
     return known.apply(condition).map(FilterPlan.Rows::new);
   }
 
-  private FilterPlan declared(FieldPath field, Function<FieldType, FilterPlan> plan) {
-    return schema.type(field).map(plan).orElse(UNKNOWN);
+  private FilterPlan leaf(LeafQuery query) {
+    return indexes
+        .apply(new IndexKey.Values(query.field(), query.type()))
+        .<FilterPlan>map(index -> new Leaf(query, index))
+        .orElse(UNKNOWN);
+  }
+
+  /** The declared type, or else one whose keys compare as the values do without a declaration. */
+  private FieldType type(FieldPath field, List<Value> operands) {
+    return schema
+        .type(field)
+        .orElseGet(() ->
+            switch (operands.isEmpty() ? null : operands.getFirst()) {
+              case null -> PRESENCE;
+              case Value.Bool _ -> FieldType.BOOL;
+              case Value.Num _ -> FieldType.FLOAT;
+              case Value.Moment _ when operands.stream().allMatch(Value.Moment.class::isInstance) ->
+                  FieldType.DATETIME;
+              case Value.Text _, Value.Time _, Value.Moment _ -> FieldType.KEYWORD;
+            });
+  }
+
+  private FilterPlan exists(FieldPath field) {
+    return leaf(LeafQuery.exists(field, type(field, List.of())));
   }
 
   private FilterPlan amongPresent(FieldPath field) {
-    return declared(field, type -> and(exists(field, type), UNKNOWN));
+    return and(exists(field), UNKNOWN);
   }
 
   /** If one element meets some comparisons, then the record meets each of them. */
   private FilterPlan elemMatch(Filter.ElemMatch match) {
-    List<Filter> parts =
-        match.part() instanceof Filter.And and ? and.parts() : List.of(match.part());
-    FilterPlan plan = amongPresent(match.field());
-    for (Filter part : match.ofValues() ? parts : List.<Filter>of()) {
-      if (part instanceof Filter.Compare || part instanceof Filter.In) {
-        plan = and(plan, plan(part));
-      }
-    }
-    return plan;
+    List<FilterPlan> needed = needs(match, match.part());
+    return needed.isEmpty() ? amongPresent(match.field()) : and(new Parts(needed, true), UNKNOWN);
   }
 
-  private static FilterPlan except(Filter.Except except, FieldType type) {
+  private List<FilterPlan> needs(Filter.ElemMatch match, Filter part) {
+    return switch (part) {
+      case Filter.And(List<Filter> parts) ->
+          parts.stream().flatMap(one -> needs(match, one).stream()).toList();
+      case Filter.Compare _, Filter.In _ when match.ofValues() -> List.of(plan(part));
+      case Filter.Compare(FieldPath key, Filter.Operator operator, Value value) ->
+          ofElements(match.field(), key, path -> new Filter.Compare(path, operator, value));
+      case Filter.In(FieldPath key, List<Value> values) ->
+          ofElements(match.field(), key, path -> new Filter.In(path, values));
+      default -> List.of();
+    };
+  }
+
+  /** A single object counts as one element, and no declaration applies within an element. */
+  private List<FilterPlan> ofElements(
+      FieldPath field, FieldPath key, Function<FieldPath, Filter> condition) {
+    if (field.keys().size() + key.keys().size() > FieldPath.KEYS_MAX
+        || field.steps().size() + key.steps().size() >= FieldPath.KEYS_MAX) {
+      return List.of();
+    }
+    var undeclared = new FilterPlanner(MetadataSchema.EMPTY, indexes, known);
+    return List.of(
+        or(
+            undeclared.plan(condition.apply(field.each().then(key))),
+            undeclared.plan(condition.apply(field.then(key)))));
+  }
+
+  /** A step more on each side covers all rounding. */
+  private FilterPlan within(FieldPath field, GeoArea.Bounds bounds) {
+    Optional<IndexView> index = indexes.apply(new Places(field));
+    if (index.isEmpty()) {
+      return UNKNOWN;
+    }
+    var latitudes = new Range(Places.step(bounds.south()) - 1, Places.step(bounds.north()) + 1);
+    FilterPlan plan = new Leaf(LeafQuery.within(Places.LATITUDES, List.of(latitudes)), index.get());
+    if (bounds.east() - bounds.west() > 359) {
+      return plan;
+    }
+    List<Range> longitudes =
+        IntStream.of(-360, 0, 360)
+            .mapToObj(turn ->
+                new Range(
+                    Places.step(bounds.west() + turn) - 1, Places.step(bounds.east() + turn) + 1))
+            .toList();
+    return and(plan, new Leaf(LeafQuery.within(Places.LONGITUDES, longitudes), index.get()));
+  }
+
+  private FilterPlan except(Filter.Except except) {
+    FieldPath field = except.field();
+    FieldType type = type(field, except.values());
     // A row with a listed value may have another one too.
-    var listed = new Leaf(LeafQuery.in(new Filter.In(except.field(), except.values()), type));
-    return and(new Leaf(LeafQuery.anyKey(except.field(), type)), or(new Not(listed), UNKNOWN));
+    FilterPlan listed = leaf(LeafQuery.in(new Filter.In(field, except.values()), type));
+    return and(leaf(LeafQuery.anyKey(field, type)), or(new Not(listed), UNKNOWN));
   }
 
-  private static FilterPlan like(Filter.Like like, FieldType type) {
+  private FilterPlan like(Filter.Like like) {
     FieldPath field = like.field();
-    if (type != FieldType.KEYWORD) {
-      return and(exists(field, type), UNKNOWN);
-    }
     var pattern = new LikePattern(like.pattern());
-    if (pattern.isLiteral()) {
-      var text = new Filter.Value.Text(pattern.prefix());
-      return new Leaf(LeafQuery.compare(field, type, Filter.Operator.EQ, text));
+    var text = new Value.Text(pattern.prefix());
+    // Keys would hardly narrow a pattern without a prefix, whose field often has long texts.
+    boolean needsKeys = pattern.isLiteral() || !pattern.prefix().isEmpty();
+    FieldType type = type(field, needsKeys ? List.of(text) : List.of());
+    if (type != FieldType.KEYWORD) {
+      return amongPresent(field);
     }
-    var range = new Leaf(LeafQuery.prefix(field, pattern.prefix()));
+    if (pattern.isLiteral()) {
+      return leaf(LeafQuery.compare(field, type, Filter.Operator.EQ, text));
+    }
+    FilterPlan range = leaf(LeafQuery.prefix(field, pattern.prefix()));
     return pattern.isPrefix() ? range : and(range, UNKNOWN);
   }
 
   /** A row without the field has size 0, and one with a key has more; the others are open. */
-  private static FilterPlan size(Filter.Size size, FieldType type) {
-    FilterPlan exists = exists(size.field(), type);
+  private FilterPlan size(Filter.Size size) {
+    FilterPlan exists = exists(size.field());
     boolean ofZero = size.operator().accepts(Integer.compare(0, size.size()));
     boolean ofOne = size.operator().accepts(Integer.compare(1, size.size()));
     boolean sameForMore =
         size.size() == 0 || (size.size() == 1 && ofOne == size.operator().accepts(1));
     FilterPlan ofPresent = UNKNOWN;
     if (sameForMore) {
-      var anyKey = new Leaf(LeafQuery.anyKey(size.field(), type));
+      FilterPlan anyKey = leaf(LeafQuery.anyKey(size.field(), type(size.field(), List.of())));
       ofPresent = ofOne ? or(anyKey, UNKNOWN) : and(new Not(anyKey), UNKNOWN);
     }
     return ofZero ? or(new Not(exists), ofPresent) : and(exists, ofPresent);
-  }
-
-  private static FilterPlan exists(FieldPath field, FieldType type) {
-    return new Leaf(LeafQuery.exists(field, type));
   }
 
   private static FilterPlan and(FilterPlan a, FilterPlan b) {

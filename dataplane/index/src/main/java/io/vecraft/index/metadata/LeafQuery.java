@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One comparison of a filter in terms of the keys of a declared field. Immutable.
+ * One comparison of a filter in terms of the keys of an indexed field. Immutable.
  *
  * <p>A row matches certainly if it has a key in one of the ranges. At a boundary key different
  * values may hide behind the same key: what {@link Edge} says holds for rows whose values are all
@@ -25,7 +25,7 @@ import java.util.Optional;
  * may always match.
  *
  * @param field the field
- * @param type its declared type, which decides what keys are
+ * @param type of its index, which decides what keys are
  * @param kind what is asked
  * @param ranges of numbers: inclusive, in ascending order, disjoint
  * @param edges in ascending order of their keys, in no range
@@ -100,6 +100,11 @@ record LeafQuery(
     return type == FieldType.KEYWORD
         ? prefix(field, "")
         : new LeafQuery(field, type, Kind.NUMBERS, List.of(all), List.of(), List.of());
+  }
+
+  /** The rows with an integer in one of the ranges. */
+  static LeafQuery within(FieldPath field, List<Range> ranges) {
+    return new LeafQuery(field, FieldType.INTEGER, Kind.NUMBERS, ranges, List.of(), List.of());
   }
 
   /** The rows with a keyword that begins with a text. */

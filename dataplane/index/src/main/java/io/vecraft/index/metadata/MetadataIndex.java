@@ -1,7 +1,5 @@
 package io.vecraft.index.metadata;
 
-import io.vecraft.index.filter.FieldPath;
-import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.memory.BlobFile;
 import io.vecraft.index.memory.StoredFile;
@@ -9,26 +7,19 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import org.roaringbitmap.BitmapContainer;
-import org.roaringbitmap.RoaringBitmap;
 
 /**
- * An index of the declared metadata fields by row. Rows are added in ascending order and never
- * changed.
+ * An index of metadata fields by row. Rows are added in ascending order and never changed.
  *
  * <p>Rows are kept in blocks of 65,536, the reach of one container of a Roaring bitmap. The newest
  * rows lie in a small {@link Tail} as they came; full tails become sorted immutable {@link
  * Segment}s, which are merged until there is one for a block. A filter is answered block by block
  * with two sets: rows that certainly match and rows that may. Values that keys do not tell exactly
- * (of another type than declared, very long, very many, with more digits than a double holds) only
- * move rows from the first to the second.
+ * (of another type than the field's, or with more digits than a double holds) only move rows from
+ * the first to the second.
  *
  * <p>One thread adds, declares and cuts; any number plan and write cuts at the same time, without
  * locks. Heap memory is bounded by the tail and segments of one block that are not merged yet, all
@@ -39,8 +30,8 @@ public final class MetadataIndex {
   /** Segments that are merged into one within a block. */
   private static final int MERGE_SEGMENTS = 8;
 
-  /** A merge that would make a larger segment is left out. */
-  private static final long MERGED_BYTES_MAX = 256L << 20;
+  /** A merge that would make a larger segment is left out, because it holds that on the heap. */
+  private static final long MERGED_BYTES_MAX = 64L << 20;
 
   /** What readers see; replaced as a whole. */
   private volatile State state;
@@ -188,7 +179,7 @@ public final class MetadataIndex {
   private static boolean mergeFrom(List<MetadataSegment> segments, int from, int to) {
     List<MetadataSegment> parts = segments.subList(from, to);
     long bytes = parts.stream().mapToLong(part -> part.data().byteSize()).sum();
-    if (parts.size() < 2 || bytes > MERGED_BYTES_MAX) {
+    if (parts.size() < 2 || bytes > MERGED_BYTES_MAX || !MetadataSegment.canMerge(parts)) {
       return false;
     }
     MetadataSegment merged = MetadataSegment.merge(List.copyOf(parts));
@@ -197,98 +188,20 @@ public final class MetadataIndex {
     return true;
   }
 
-  /** Which rows match or may match a filter; the filter's fields may be undeclared. */
-  public Candidates plan(Filter filter) {
-    return plan(filter, condition -> Optional.empty());
-  }
-
-  /**
-   * As {@link #plan(Filter)}, with the help of other indexes.
-   *
-   * @param known the rows of a condition on ids or words, where the caller has looked them up
-   */
-  public Candidates plan(Filter filter, Function<Filter, Optional<RoaringBitmap>> known) {
+  IndexView view() {
     State now = state;
-    int tailCount = now.tail.count();
-    FilterPlan plan = new FilterPlanner(now.schema, known).plan(filter);
-    return candidates(plan, blocks(now, tailCount), IndexBlock::added, now.tail.bound(tailCount));
-  }
-
-  /**
-   * As {@link #plan(Filter, Function)}, for the rows below {@code bound} of a shard without index.
-   */
-  public static Candidates planWithoutFields(
-      Filter filter, Function<Filter, Optional<RoaringBitmap>> known, int bound) {
-    List<IndexBlock> blocks =
-        IntStream.range(0, Math.ceilDiv(bound, Bits.BLOCK_ROWS))
-            .mapToObj(number -> new IndexBlock(number, List.of(), Optional.empty(), 0))
-            .toList();
-    return candidates(
-        new FilterPlanner(MetadataSchema.EMPTY, known).plan(filter),
-        blocks,
-        block -> Bits.first(bound - (block.number() << 16)),
-        bound);
-  }
-
-  /** The keys of a field; empty if the schema does not declare it. */
-  public Optional<FieldColumn> column(FieldPath field, MetadataSchema schema) {
-    return schema.type(field).map(type -> new FieldColumn(state.segments, field, type));
-  }
-
-  private static Candidates candidates(
-      FilterPlan plan, List<IndexBlock> blocks, Function<IndexBlock, long[]> added, int bound) {
-    RoaringBitmap possible = new RoaringBitmap();
-    RoaringBitmap certain = new RoaringBitmap();
-    boolean exact = true;
-    for (IndexBlock block : blocks) {
-      Bits bits = block.evaluate(plan, added.apply(block));
-      append(possible, block.number(), bits.possible());
-      append(certain, block.number(), bits.certain());
-      exact &= bits.isExact() || Arrays.equals(bits.certain(), bits.possible());
-    }
-    return new Candidates(possible, exact ? possible : certain, bound, plan.narrows());
-  }
-
-  private static List<IndexBlock> blocks(State state, int tailCount) {
-    List<IndexBlock> blocks = new ArrayList<>();
-    List<MetadataSegment> segments = state.segments;
-    int from = 0;
-    while (from < segments.size()) {
-      int number = segments.get(from).block();
-      int to = from + 1;
-      while (to < segments.size() && segments.get(to).block() == number) {
-        to++;
-      }
-      boolean last = to == segments.size() && tailCount > 0 && state.tail.block() == number;
-      blocks.add(
-          new IndexBlock(
-              number,
-              segments.subList(from, to),
-              last ? Optional.of(state.tail) : Optional.empty(),
-              tailCount));
-      from = to;
-    }
-    if (tailCount > 0 && (blocks.isEmpty() || blocks.getLast().tail().isEmpty())) {
-      blocks.add(new IndexBlock(state.tail.block(), List.of(), Optional.of(state.tail), tailCount));
-    }
-    return blocks;
-  }
-
-  private static void append(RoaringBitmap into, int block, long[] bits) {
-    int count = 0;
-    for (long word : bits) {
-      count += Long.bitCount(word);
-    }
-    if (count > 0) {
-      // The container is converted when it is repaired: to an array when it holds few rows.
-      into.append((char) block, new BitmapContainer(bits, -1).repairAfterLazy());
-    }
+    return new IndexView(now.segments, now.tail, now.tail.count());
   }
 
   /** The rows so far, to be written by any thread while more are added. */
   public Cut cut() {
     State now = state;
     return new Cut(now, now.tail.count());
+  }
+
+  /** Of all segments, wherever they are. */
+  long bytes() {
+    return state.segments.stream().mapToLong(segment -> segment.data().byteSize()).sum();
   }
 
   /** Bytes outside the Java heap; mapped files are not counted. */

@@ -29,6 +29,12 @@ final class MetadataSegment {
   static final int HAS_IRREGULAR = 1;
   static final int HAS_INEXACT = 2;
 
+  /**
+   * Rows are irregular only for values of another type. Earlier releases, which ignore this flag,
+   * also left out long lists, long terms, and the rows from before a declaration.
+   */
+  static final int ONLY_OTHER_TYPES = 4;
+
   private final MemorySegment data;
   private final Optional<BlobFile> file;
   private final int firstRow;
@@ -72,7 +78,7 @@ final class MetadataSegment {
       MemorySegment.copy(data, BYTE, at + SegmentBuilder.FIELD_BYTES, path, 0, path.length);
       read.add(
           new Field(
-              FieldPath.parse(new String(path, StandardCharsets.UTF_8)),
+              FieldPath.withSteps(new String(path, StandardCharsets.UTF_8)),
               FieldType.values()[data.get(INT, at)],
               data.get(INT, at + 8),
               data.get(INT, at + 12),
@@ -159,22 +165,30 @@ final class MetadataSegment {
           edge(field, edge, certain, possible);
         }
       }
-      case TERMS -> {
-        for (LeafQuery.TermRange range : query.terms()) {
-          int from = termAbove(field, range.from(), !range.fromIncluded());
-          int to =
-              range.to().isEmpty()
-                  ? field.keys
-                  : termAbove(field, range.to().get(), range.toIncluded());
-          keys(field, from, to, certain);
-        }
-      }
+      case TERMS -> terms(field, query.terms(), certain);
     }
   }
 
-  /** Whether the field was declared with this type when these rows were indexed. */
+  /** Both are sorted, so each search begins where the last has ended. */
+  private void terms(Field field, List<LeafQuery.TermRange> ranges, long[] into) {
+    int stride = Math.max(1, field.keys / Math.max(1, ranges.size()));
+    int at = 0;
+    for (int i = 0; i < ranges.size() && at < field.keys; i++) {
+      LeafQuery.TermRange range = ranges.get(i);
+      int from = termAbove(field, range.from(), !range.fromIncluded(), at, stride);
+      at =
+          range.to().isEmpty()
+              ? field.keys
+              : termAbove(field, range.to().get(), range.toIncluded(), from, 1);
+      keys(field, from, at, into);
+    }
+  }
+
+  /** Whether all values of this type in the field are indexed. */
   boolean has(FieldPath path, FieldType type) {
-    return find(path, type).isPresent();
+    return find(path, type)
+        .filter(field -> (field.flags & (HAS_IRREGULAR | ONLY_OTHER_TYPES)) != HAS_IRREGULAR)
+        .isPresent();
   }
 
   /** The keys of a field; empty if it was not declared when these rows were indexed. */
@@ -212,24 +226,56 @@ final class MetadataSegment {
     /** What a key means in a row that is not {@link #inexact}. */
     Value value(int key) {
       return field.type == FieldType.KEYWORD
-          ? new Value.Text(new String(term(field, key), StandardCharsets.UTF_8))
-          : FieldKeys.value(field.type, data.get(LONG, field.atKeys + 8L * key));
+          ? new Value.Text(new String(term(key), StandardCharsets.UTF_8))
+          : FieldKeys.value(field.type, number(key));
     }
 
-    /** The rows with values that have no key. */
-    long[] irregular() {
-      return bits(field.atBits + 8L * words);
+    /** The order of a key here and one of the same field in another segment. */
+    int compare(int key, Keys others, int other) {
+      return field.type == FieldType.KEYWORD
+          ? compareTerm(field, key, others.term(other))
+          : Long.compare(number(key), others.number(other));
     }
 
-    /** The rows with values that may share their key with other values. */
-    long[] inexact() {
-      return bits(field.atBits + 16L * words);
+    private byte[] term(int key) {
+      return MetadataSegment.this.term(field, key);
     }
 
-    private long[] bits(long at) {
+    private long number(int key) {
+      return data.get(LONG, field.atKeys + 8L * key);
+    }
+
+    /** Whether each row that has the field is one of these. */
+    boolean areAllAmong(long[] rows) {
+      long others = 0;
+      for (int word = 0; word < words; word++) {
+        others |= data.get(LONG, field.atBits + 8L * word) & ~rows[firstWord + word];
+      }
+      return others == 0;
+    }
+
+    /** The first key that is not below a number. */
+    int atOrAbove(long number) {
+      return numberAtOrAbove(field, number);
+    }
+
+    /** The rows with values that have no key; empty if there are none. */
+    Optional<long[]> irregular() {
+      return bits(HAS_IRREGULAR, field.atBits + 8L * words);
+    }
+
+    /** The same for values that may share their key with other values. */
+    Optional<long[]> inexact() {
+      return bits(HAS_INEXACT, field.atBits + 16L * words);
+    }
+
+    private Optional<long[]> bits(int flag, long at) {
+      if ((field.flags & flag) == 0) {
+        return Optional.empty();
+      }
       long[] bits = new long[Bits.WORDS];
       orBits(at, bits);
-      return bits;
+      return Optional.of(bits);
     }
   }
 
@@ -319,15 +365,24 @@ final class MetadataSegment {
     return low;
   }
 
-  /** The first term that is above the given one, or is it, unless {@code strictly}. */
-  private int termAbove(Field field, byte[] term, boolean strictly) {
-    MemorySegment wanted = MemorySegment.ofArray(term);
-    int low = 0;
-    int high = field.keys;
+  /**
+   * The first term from a key on that is above the given one, or is it, unless {@code strictly}.
+   *
+   * @param stride about how far it is
+   */
+  private int termAbove(Field field, byte[] term, boolean strictly, int from, int stride) {
+    int least = strictly ? 1 : 0;
+    int low = from;
+    int high = from + stride - 1;
+    for (int step = stride; high < field.keys && compareTerm(field, high, term) < least; ) {
+      low = high + 1;
+      high += step;
+      step *= 2;
+    }
+    high = Math.min(high, field.keys);
     while (low < high) {
       int middle = (low + high) >>> 1;
-      int sign = compareTerm(field, middle, wanted);
-      if (sign < 0 || (sign == 0 && strictly)) {
+      if (compareTerm(field, middle, term) < least) {
         low = middle + 1;
       } else {
         high = middle;
@@ -336,23 +391,18 @@ final class MetadataSegment {
     return low;
   }
 
-  private int compareTerm(Field field, int key, MemorySegment wanted) {
-    long bytes = field.atKeys + 4L * field.keys;
-    long from = bytes + termStart(field, key);
-    long to = bytes + data.get(INT, field.atKeys + 4L * key);
-    long mismatch = MemorySegment.mismatch(data, from, to, wanted, 0, wanted.byteSize());
-    if (mismatch < 0) {
-      return 0;
+  /** Terms are short, so a loop is faster than the library's comparison. */
+  private int compareTerm(Field field, int key, byte[] term) {
+    int start = termStart(field, key);
+    int length = data.get(INT, field.atKeys + 4L * key) - start;
+    long at = field.atKeys + 4L * field.keys + start;
+    for (int i = 0; i < Math.min(length, term.length); i++) {
+      int sign = Byte.compareUnsigned(data.get(BYTE, at + i), term[i]);
+      if (sign != 0) {
+        return sign;
+      }
     }
-    if (from + mismatch == to) {
-      return -1;
-    }
-    if (mismatch == wanted.byteSize()) {
-      return 1;
-    }
-    return Integer.compare(
-        Byte.toUnsignedInt(data.get(BYTE, from + mismatch)),
-        Byte.toUnsignedInt(wanted.get(BYTE, mismatch)));
+    return length - term.length;
   }
 
   private byte[] term(Field field, int key) {
@@ -384,10 +434,13 @@ final class MetadataSegment {
     }
   }
 
-  /**
-   * One segment of the rows of several of one block, in ascending order of their rows. A field that
-   * one of them does not have is irregular in its rows.
-   */
+  /** Whether all have the fields of the last one. Otherwise no index would know what it lacks. */
+  static boolean canMerge(List<MetadataSegment> parts) {
+    return parts.getLast().fields.stream()
+        .allMatch(field -> parts.stream().allMatch(part -> part.has(field.path, field.type)));
+  }
+
+  /** One segment of the rows of several of one block that {@link #canMerge}, in their order. */
   static MetadataSegment merge(List<MetadataSegment> parts) {
     SegmentBuilder builder = new SegmentBuilder(parts.getFirst().firstRow, parts.getLast().lastRow);
     parts.forEach(part -> part.added(builder.added()));
@@ -395,16 +448,12 @@ final class MetadataSegment {
       SegmentBuilder.Field field = builder.field(declared.path, declared.type);
       List<Cursor> cursors = new ArrayList<>();
       for (MetadataSegment part : parts) {
-        Optional<Field> found = part.find(declared.path, declared.type);
-        if (found.isEmpty()) {
-          part.added(field.irregular());
-          continue;
-        }
-        part.verify(found.get().atKeys, found.get().bytes);
-        part.orBits(found.get().atBits, field.present());
-        part.orBits(found.get().atBits + 8L * part.words, field.irregular());
-        part.orBits(found.get().atBits + 16L * part.words, field.inexact());
-        cursors.add(part.new Cursor(found.get()));
+        Field own = part.find(declared.path, declared.type).orElseThrow();
+        part.verify(own.atKeys, own.bytes);
+        part.orBits(own.atBits, field.present());
+        part.orBits(own.atBits + 8L * part.words, field.irregular());
+        part.orBits(own.atBits + 16L * part.words, field.inexact());
+        cursors.add(part.new Cursor(own));
       }
       merge(cursors, field.run());
     }

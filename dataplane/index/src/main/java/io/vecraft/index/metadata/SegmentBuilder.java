@@ -148,11 +148,11 @@ final class SegmentBuilder {
     }
   }
 
-  /** Which of irregular and inexact have any row: 1 and 2. */
+  /** The flags of {@link MetadataSegment}. */
   private static int flags(Field field) {
     boolean irregular = Arrays.stream(field.irregular).anyMatch(w -> w != 0);
     boolean inexact = Arrays.stream(field.inexact).anyMatch(w -> w != 0);
-    return (irregular ? MetadataSegment.HAS_IRREGULAR : 0)
+    return (irregular ? MetadataSegment.HAS_IRREGULAR | MetadataSegment.ONLY_OTHER_TYPES : 0)
         | (inexact ? MetadataSegment.HAS_INEXACT : 0);
   }
 

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -24,10 +25,10 @@ import java.util.stream.IntStream;
 final class Tail {
   static final int ROWS_MAX = 1_024;
 
-  /** A row with more values in a field, or a longer term, is left to the matcher. */
-  static final int VALUES_MAX = 64;
+  /** It takes no further row once its values have about so many bytes on the heap. */
+  private static final int BYTES_MAX = 1 << 20;
 
-  static final int TERM_BYTES_MAX = 256;
+  private static final int VALUE_BYTES = 32;
 
   private static final byte PRESENT = 1;
   private static final byte IRREGULAR = 2;
@@ -75,7 +76,11 @@ final class Tail {
 
   /** Whether a row can be added here. */
   boolean takes(int row) {
-    return count < ROWS_MAX && (count == 0 || rows[0] >>> 16 == row >>> 16);
+    long bytes = 0;
+    for (Column column : columns) {
+      bytes += column.bytes;
+    }
+    return count == 0 || (count < ROWS_MAX && bytes < BYTES_MAX && rows[0] >>> 16 == row >>> 16);
   }
 
   /**
@@ -220,9 +225,17 @@ final class Tail {
 
   /** The first {@code count} rows, at least one, as a segment. */
   MetadataSegment seal(int count) {
+    return seal(count, _ -> true);
+  }
+
+  /** The same with only some fields. */
+  MetadataSegment seal(int count, Predicate<FieldPath> fields) {
     SegmentBuilder builder = new SegmentBuilder(rows[0], rows[count - 1]);
     added(count, builder.added());
     for (int slot = 0; slot < columns.length; slot++) {
+      if (!fields.test(paths.get(slot))) {
+        continue;
+      }
       Column column = columns[slot];
       SegmentBuilder.Field field = builder.field(paths.get(slot), types.get(slot));
       for (int i = 0; i < count; i++) {
@@ -272,6 +285,7 @@ final class Tail {
     volatile long[] numbers;
     volatile byte[][] terms;
     int size;
+    long bytes;
 
     Column(boolean ofTerms) {
       this.ofTerms = ofTerms;
@@ -292,32 +306,20 @@ final class Tail {
       ends[row] = size;
     }
 
-    private boolean hasRoom(int row) {
-      if (size - from(row) >= VALUES_MAX) {
-        flags[row] |= IRREGULAR;
-        return false;
+    void add(long key) {
+      if (size == numbers.length) {
+        numbers = Arrays.copyOf(numbers, 2 * size);
       }
-      return true;
+      numbers[size++] = key;
+      bytes += VALUE_BYTES;
     }
 
-    void add(int row, long key) {
-      if (hasRoom(row)) {
-        if (size == numbers.length) {
-          numbers = Arrays.copyOf(numbers, 2 * size);
-        }
-        numbers[size++] = key;
+    void add(byte[] term) {
+      if (size == terms.length) {
+        terms = Arrays.copyOf(terms, 2 * size);
       }
-    }
-
-    void add(int row, byte[] term) {
-      if (term.length > TERM_BYTES_MAX) {
-        flags[row] |= IRREGULAR;
-      } else if (hasRoom(row)) {
-        if (size == terms.length) {
-          terms = Arrays.copyOf(terms, 2 * size);
-        }
-        terms[size++] = term;
-      }
+      terms[size++] = term;
+      bytes += VALUE_BYTES + term.length;
     }
   }
 
@@ -337,7 +339,7 @@ final class Tail {
     @Override
     public void text(int slot, String value) {
       switch (types.get(slot)) {
-        case KEYWORD -> columns[slot].add(at, value.getBytes(StandardCharsets.UTF_8));
+        case KEYWORD -> columns[slot].add(value.getBytes(StandardCharsets.UTF_8));
         case DATETIME -> {
           Optional<Instant> moment = StoredTime.parse(value);
           if (moment.isPresent()) {
@@ -383,7 +385,7 @@ final class Tail {
     }
 
     private void number(int slot, long key, boolean exact) {
-      columns[slot].add(at, key);
+      columns[slot].add(key);
       if (!exact) {
         columns[slot].flags[at] |= INEXACT;
       }
@@ -392,7 +394,7 @@ final class Tail {
     @Override
     public void bool(int slot, boolean value) {
       if (types.get(slot) == FieldType.BOOL) {
-        columns[slot].add(at, value ? 1 : 0);
+        columns[slot].add(value ? 1 : 0);
       } else {
         other(slot);
       }

@@ -204,6 +204,11 @@ final class Copies implements AutoCloseable {
     return linked == 0 ? node : linked - 1;
   }
 
+  /** The node of a copy. */
+  synchronized int nodeOf(int copy) {
+    return nodes.getInt(copy, 0);
+  }
+
   /** Whether a node has copies. */
   boolean any(int node) {
     return ring(node, NEXT, node) != node;

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Beside each node of the graph codes of its neighbours, with one bit for each dimension: the signs
@@ -258,6 +259,72 @@ final class EdgeCodes implements AutoCloseable {
   /** Where in a row the neighbour of a slot is; its numbers are at their offsets from there. */
   long offset(int slot) {
     return block(0, slot / SLOTS) + (long) (slot % SLOTS) * Integer.BYTES;
+  }
+
+  /**
+   * Gives a node the row of one with the same vector in another index, under the lock of that one.
+   * No bit stays of a neighbour that this index lacks.
+   *
+   * @param ordinals the ordinal here of a node there, or -1
+   * @return false, and nothing happens, if that row is not complete
+   */
+  boolean copy(EdgeCodes other, int from, int node, IntUnaryOperator ordinals) {
+    long source = other.row(from);
+    if (!isComplete(source)) {
+      return false;
+    }
+    long row = row(node);
+    int bytes = rowBytes();
+    MemorySegment.copy(
+        AllMemory.checked(source, 0, bytes), source, AllMemory.checked(row, 0, bytes), row, bytes);
+    int used = 0;
+    while (used < slots() && neighbour(row, used) >= 0) {
+      used++;
+    }
+    for (int slot = used - 1; slot >= 0; slot--) {
+      int old = neighbour(row, slot);
+      // A slot that leads to its own node is disabled, and still has its bits.
+      int neighbour = old == from ? -1 : ordinals.applyAsInt(old);
+      if (neighbour >= 0) {
+        AllMemory.setInt(row, offset(slot), neighbour + 1);
+      } else {
+        move(row, --used, slot);
+      }
+    }
+    rows.changed(node);
+    return true;
+  }
+
+  /** Overwrites a slot with one that is not before it, and clears that one. */
+  private void move(long row, int from, int to) {
+    for (int part : new int[] {0, ADDS, SCALES}) {
+      AllMemory.setInt(row, offset(to) + part, AllMemory.getInt(row, offset(from) + part));
+      AllMemory.setInt(row, offset(from) + part, 0);
+    }
+    long source = block(0, from / SLOTS) + CODES + byteOf(from % SLOTS);
+    long target = block(0, to / SLOTS) + CODES + byteOf(to % SLOTS);
+    int sourceShift = shiftOf(from % SLOTS);
+    int targetShift = shiftOf(to % SLOTS);
+    for (long at = 0; at < blockBytes - CODES; at += SLOTS / 2) {
+      int four = AllMemory.getByte(row, source + at) >> sourceShift & 15;
+      int others = AllMemory.getByte(row, target + at) & 0xf0 >> targetShift;
+      AllMemory.setByte(row, target + at, (byte) (others | four << targetShift));
+      AllMemory.setByte(
+          row, source + at, (byte) (AllMemory.getByte(row, source + at) & 0xf0 >> sourceShift));
+    }
+  }
+
+  /**
+   * The byte with the first four bits of a slot of a block. Even bytes are the first eight of
+   * sixteen neighbours: so they are read, two bytes at a time.
+   */
+  static int byteOf(int slot) {
+    return 2 * (slot & 7) + ((slot >> 3) & 1);
+  }
+
+  /** Where in each of its bytes the bits of a slot of a block are. */
+  static int shiftOf(int slot) {
+    return slot >> 4 << 2;
   }
 
   /** Stores the codes among the first {@code nodes}, while others are being written. */

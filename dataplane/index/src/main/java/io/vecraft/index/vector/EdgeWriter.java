@@ -57,15 +57,20 @@ final class EdgeWriter {
     synchronized (graph.lock(node)) {
       count = graph.links(0, node, buffer);
     }
+    add(node, buffer, count);
+  }
+
+  /** Writes the codes that a node lacks of the first {@code count} neighbours, if it has room. */
+  void add(int node, int[] neighbours, int count) {
     boolean rotated = false;
     for (int i = 0; i < count; i++) {
-      if (!codes.has(node, buffer[i])) {
+      if (!codes.has(node, neighbours[i])) {
         if (!rotated) {
           codes.rotated(node, own);
           rotated = true;
         }
-        codes.rotated(buffer[i], other);
-        put(node, buffer[i], own, other);
+        codes.rotated(neighbours[i], other);
+        put(node, neighbours[i], own, other);
       }
     }
   }

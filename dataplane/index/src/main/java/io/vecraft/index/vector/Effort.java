@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * index measures that itself, whenever it has grown by half.
  *
  * <ol>
- *   <li>A probe takes a stored vector as its query, and hides that node from the walk.
+ *   <li>A probe takes a current vector as its query, and hides that node from the walk.
  *   <li>It counts how many of a scan's results the walk misses, on one level of effort after the
  *       other until it misses none.
  *   <li>The index stays on level 0 unless that misses clearly too many. Then it takes the lowest
@@ -38,6 +38,9 @@ final class Effort {
   private static final double FEW = 0.004;
 
   private static final double TOO_MANY = 0.008;
+
+  /** Nodes that a probe looks at to find a current one. */
+  private static final int DRAWS_MAX = 16;
 
   /** Its multiples are spread evenly between 0 and 1. */
   private static final double GOLDEN_RATIO = 0.6180339887498949;
@@ -104,8 +107,12 @@ final class Effort {
     measured = new Measured(measured.level(), 0);
   }
 
-  /** Runs a probe; false if none is due, or another thread runs one. */
-  boolean probeNext(Scratch scratch, int linked, int size) {
+  /**
+   * Runs a probe; false if none is due, or another thread runs one.
+   *
+   * @param current accepts the vectors that searches of the present may find
+   */
+  boolean probeNext(Scratch scratch, int linked, int size, OrdinalFilter current) {
     if (!probing.tryLock()) {
       return false;
     }
@@ -114,9 +121,14 @@ final class Effort {
         return false;
       }
       forgetOutdatedProbes();
-      int node = nodeFrom((int) (++probes * GOLDEN_RATIO % 1 * linked), size);
-      if (node != Graph.NO_NODE) {
-        probe(scratch, node, size);
+      probes++;
+      // The next current node would often be the same one, behind a long run of ended ones.
+      for (int draw = 0; draw < DRAWS_MAX; draw++) {
+        int node = nodeFrom((int) ((probes + draw * PROBES) * GOLDEN_RATIO % 1 * linked), size);
+        if (node != Graph.NO_NODE && current.accepts(node)) {
+          probe(scratch, node, size, current);
+          break;
+        }
       }
       if (probes >= PROBES || (probes == PROBES_MIN && missedShare(0) <= FEW)) {
         conclude(linked);
@@ -159,10 +171,11 @@ final class Effort {
     return Graph.NO_NODE;
   }
 
-  private void probe(Scratch scratch, int node, int size) {
+  private void probe(Scratch scratch, int node, int size, OrdinalFilter current) {
     float[] query = new float[scratch.access.config().dimension()];
     exact.read(node, query);
-    OrdinalFilter others = ordinal -> ordinal != node && graph.isLinked(ordinal);
+    OrdinalFilter others =
+        ordinal -> ordinal != node && graph.isLinked(ordinal) && current.accepts(ordinal);
     var search = new IndexSearch(scratch, exact, copies, size, query, K, others);
     float[] nearest = search.scan(IntIterator.range(0, size), /* byCodes= */ true).distances();
     scratch.hide(node);

@@ -119,6 +119,13 @@ final class FloatEncoding implements VectorEncoding {
         vectors.segment(ordinal), FLOAT, vectors.offset(ordinal), into, 0, dimension);
   }
 
+  /** Whether two vectors have the same bits. */
+  boolean isIdentical(int a, int b) {
+    long bytes = (long) dimension * Float.BYTES;
+    MemorySegment first = vectors.segment(a).asSlice(vectors.offset(a), bytes);
+    return first.mismatch(vectors.segment(b).asSlice(vectors.offset(b), bytes)) < 0;
+  }
+
   /** Copies a vector as the metric compares it: for cosine its length is 1. */
   void readCompared(int ordinal, float[] into) {
     read(ordinal, into);

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
 
 /**
  * What searches and links of a graph use with one {@link Layout} and one {@link Quantization}.
@@ -176,7 +177,17 @@ final class GraphAccess implements AutoCloseable {
     noteLength(scratch, ordinal);
   }
 
-  private void noteLength(Scratch scratch, int node) {
+  GraphWalk walk() {
+    return walk;
+  }
+
+  /** As {@link EdgeCodes#copy}; true as well if this layout has no codes. */
+  boolean copyCodes(GraphAccess other, int from, int node, IntUnaryOperator ordinals) {
+    return codes.isEmpty()
+        || (other.codes.isPresent() && codes.get().copy(other.codes.get(), from, node, ordinals));
+  }
+
+  void noteLength(Scratch scratch, int node) {
     if (metric() == Metric.DOT) {
       scratch.lengths.sample(node);
       longest.offer(scratch.lengths, node);

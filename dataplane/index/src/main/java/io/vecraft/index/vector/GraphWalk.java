@@ -21,6 +21,9 @@ final class GraphWalk {
   /** A node is searched for again each time that the graph has grown so many times. */
   private static final int GROWTH_TO_REVIEW = 4;
 
+  /** Candidates for the links above level 0 of a node that has those on level 0 already. */
+  private static final int UPPER_CANDIDATES = 40;
+
   private final Graph graph;
   private final LevelWalk levels;
   private final Descent descent;
@@ -129,8 +132,64 @@ final class GraphWalk {
   void relinkIfInverted(Scratch scratch, int node, int size) {
     scratch.compareWith(node);
     if (scratch.isInverted()) {
-      connect(scratch, node, size, graph.entry());
+      relink(scratch, node, size);
     }
+  }
+
+  /** Replaces the links of a node by those that an insert would give it now. */
+  void relink(Scratch scratch, int node, int size) {
+    connect(scratch, node, size, graph.entry());
+  }
+
+  /** Links a node on its levels above 0, while no other thread links. */
+  void linkAbove(Scratch scratch, int node, int size) {
+    int entry = graph.entry();
+    if (entry != Graph.NO_NODE && Math.min(graph.level(node), graph.level(entry)) > 0) {
+      connect(scratch, node, size, entry, 1, Math.min(efConstruction, UPPER_CANDIDATES));
+    }
+    if (entry == Graph.NO_NODE || graph.level(node) > graph.level(entry)) {
+      graph.entry(node);
+    }
+  }
+
+  /**
+   * Adds links on level 0 to a node, in directions in which it has none, while no other thread
+   * links. The node is the query of the scratch's scorer.
+   *
+   * @param candidates as entries of {@link Scores}, sorted
+   * @param max links that it then has at most
+   */
+  void addLinks(Scratch scratch, int node, long[] candidates, int max) {
+    Selection selection = scratch.selection;
+    selection.begin(candidates.length, /* filled= */ true);
+    for (long candidate : candidates) {
+      selection.add(Scores.ordinal(candidate), Scores.score(candidate), false);
+    }
+    int count = graph.links(0, node, scratch.links);
+    for (int i = 0; i < count; i++) {
+      selection.keep(scratch.links[i]);
+    }
+    selection.selectLinks(max);
+    selection.fill(max);
+    Padding.pad(scratch, node, place -> Scores.ordinal(candidates[place]), candidates.length, max);
+    int[] links = selection.ordinals();
+    for (int i = count; i < links.length; i++) {
+      graph.append(0, node, i, links[i]);
+    }
+    scratch.edgeWriter.ifPresent(writer -> {
+      selection.fill(writer.slots());
+      writer.add(node, selection.ordinals(), selection.ordinals().length);
+    });
+  }
+
+  boolean hasFewLinksBack(Scratch scratch, int node) {
+    return paths.hasFewLinksBack(scratch, node);
+  }
+
+  /** Makes sure that level 0 leads from the entry to a node. */
+  void leadTo(Scratch scratch, int node, int size) {
+    scratch.compareWith(node);
+    paths.ensure(scratch, 0, graph.entry(), node, size);
   }
 
   /**
@@ -138,15 +197,19 @@ final class GraphWalk {
    * a level finds its links on all levels below.
    */
   private void connect(Scratch scratch, int ordinal, int size, int entry) {
+    connect(scratch, ordinal, size, entry, 0, efConstruction);
+  }
+
+  private void connect(Scratch scratch, int ordinal, int size, int entry, int lowest, int ef) {
     int level = graph.level(ordinal);
     int top = graph.level(entry);
     scratch.compareWith(ordinal);
-    int nearest = descent.start(scratch, size, entry, level, efConstruction);
+    int nearest = descent.start(scratch, size, entry, level, ef);
     CandidatePool pool = scratch.pool;
     Selection selection = scratch.selection;
     Neighbours[] chosen = new Neighbours[Math.min(top, level) + 1];
-    for (int l = chosen.length - 1; l >= 0; l--) {
-      candidates(scratch, l, ordinal, nearest, size);
+    for (int l = chosen.length - 1; l >= lowest; l--) {
+      candidates(scratch, l, ordinal, nearest, size, ef);
       if (pool.size() > 0) {
         nearest = pool.ordinal(pool.get(0));
       }
@@ -158,9 +221,10 @@ final class GraphWalk {
       chosen[l] = selected(scratch);
     }
     // Before the links, whose changes use the selection too.
-    Optional<int[]> near = scratch.edgeWriter.map(writer -> filled(scratch, ordinal, writer));
+    Optional<int[]> near =
+        scratch.edgeWriter.filter(_ -> lowest == 0).map(writer -> filled(scratch, ordinal, writer));
     List<Dropped> dropped = new ArrayList<>();
-    for (int l = 0; l < chosen.length; l++) {
+    for (int l = lowest; l < chosen.length; l++) {
       link(scratch, l, ordinal, chosen[l], dropped);
     }
     near.ifPresent(neighbours -> scratch.edgeWriter.orElseThrow().join(ordinal, neighbours));
@@ -176,16 +240,16 @@ final class GraphWalk {
   }
 
   /** Collects in the pool what a node may be linked to on a level. */
-  private void candidates(Scratch scratch, int level, int ordinal, int start, int size) {
+  private void candidates(Scratch scratch, int level, int ordinal, int start, int size, int ef) {
     int[] previous = level == 0 ? previous(ordinal) : new int[0];
     // Edge codes estimate the scores of the metric only.
     if (level == 0 && scratch.edges.isPresent() && !scratch.isInverted()) {
-      scratch.pool.reset(efConstruction, efConstruction, salt(ordinal));
-      if (scratch.edges.get().candidates(ordinal, start, previous, size, m, efConstruction)) {
+      scratch.pool.reset(ef, ef, salt(ordinal));
+      if (scratch.edges.get().candidates(ordinal, start, previous, size, m, ef)) {
         return;
       }
     }
-    scratch.pool.reset(efConstruction, efConstruction, salt(ordinal));
+    scratch.pool.reset(ef, ef, salt(ordinal));
     scratch.newWalk(size);
     scratch.see(ordinal);
     if (start != ordinal) {

@@ -90,10 +90,9 @@ final class JavaEdgeWriter {
   }
 
   private static void writeBits(long codes, int slot, float[] from, float[] to) {
-    int shift = slot >> 4 << 2;
+    int shift = EdgeCodes.shiftOf(slot);
     int kept = 0xf0 >> shift;
-    // Even bytes are the first eight of sixteen neighbours: so they are read, two bytes at a time.
-    long at = 2 * (slot & 7) + ((slot >> 3) & 1);
+    long at = EdgeCodes.byteOf(slot);
     for (int j = 0; j < from.length; j += LANES) {
       long bits = signs(from, to, j).toLong();
       for (int i = 0; i < LANES; i += 4) {

@@ -97,10 +97,10 @@ final class Upkeep {
   }
 
   /** Reviews a node or runs a probe; false if nothing is left for this thread. */
-  boolean next(Scratch scratch, int linked, int size) {
+  boolean next(Scratch scratch, int linked, int size, OrdinalFilter current) {
     int ordinal = next.getAndUpdate(present -> Math.min(doubtful, present + 1));
     if (ordinal == doubtful) {
-      return unreviewed.get() == 0 && effort.probeNext(scratch, linked, size);
+      return unreviewed.get() == 0 && effort.probeNext(scratch, linked, size, current);
     }
     scratch.access.review(scratch, ordinal, size, older);
     if (unreviewed.decrementAndGet() == 0) {

@@ -13,9 +13,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -34,6 +37,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
 
   /** As the {@code ef} of a search: it walks as far as the query needs. */
   public static final int EF_AUTO = 0;
+
+  private static final int STEPS_PER_LOOK = 16;
+
+  /** For so long after a search, further ones are expected. */
+  private static final long SEARCHED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final FloatEncoding exact;
   private final Graph graph;
@@ -58,6 +66,9 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   private volatile VectorIndexConfig storedConfig;
 
   private volatile Upkeep.State storedUpkeep;
+
+  private volatile OrdinalFilter current = OrdinalFilter.ALL;
+  private volatile long searchedNanos = System.nanoTime() - SEARCHED_NANOS;
 
   private VectorIndex(
       FloatEncoding exact,
@@ -276,6 +287,63 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     }
   }
 
+  /**
+   * Links the vectors as an index of the same shape has linked them, if that is cheaper than to
+   * {@link #link} each. No vector may be linked yet, and no other thread may use this index.
+   *
+   * @param origins for each vector, the ordinal of the same one in the original, or -1
+   * @param stop is asked between steps, and may {@link #change} this index
+   * @return false if it was stopped; this index can then only be closed
+   */
+  public boolean inherit(VectorIndex original, IntUnaryOperator origins, BooleanSupplier stop) {
+    assert linked.get() == 0 : "the index has a graph";
+    Upkeep.PathsKnown paths = original.upkeep.state().paths();
+    // The graphs of earlier releases may have faults that a new one has not.
+    if (original.unchecked() || paths == Upkeep.PathsKnown.NONE) {
+      return true;
+    }
+    var copy = new GraphCopy(original.parts(), parts(), origins, paths != Upkeep.PathsKnown.ALL);
+    if (!copy.isWorthwhile()) {
+      return true;
+    }
+    ObjIntConsumer<Scratch> copying =
+        (scratch, node) -> {
+          Scratch theirs = original.borrow();
+          try {
+            copy.copy(scratch, theirs.access, node);
+          } finally {
+            giveBack(theirs);
+          }
+        };
+    boolean done = pass(OrdinalFilter.ALL, copy::claim, stop) && pass(graph::isNode, copying, stop);
+    for (ObjIntConsumer<Scratch> repair : copy.repairs()) {
+      done = done && pass(graph::isNode, repair, stop);
+    }
+    linked.set(copy.nodes());
+    return done;
+  }
+
+  private GraphCopy.Parts parts() {
+    return new GraphCopy.Parts(graph, exact, copies, size);
+  }
+
+  private boolean pass(OrdinalFilter which, ObjIntConsumer<Scratch> step, BooleanSupplier stop) {
+    for (int ordinal = 0; ordinal < size; ordinal++) {
+      if (ordinal % STEPS_PER_LOOK == 0 && stop.getAsBoolean()) {
+        return false;
+      }
+      if (which.accepts(ordinal)) {
+        Scratch scratch = borrow();
+        try {
+          step.accept(scratch, ordinal);
+        } finally {
+          giveBack(scratch);
+        }
+      }
+    }
+    return true;
+  }
+
   /** Puts a stored vector into the graph; runs beside searches and other links; idempotent. */
   public void link(int ordinal) {
     Objects.checkIndex(ordinal, size);
@@ -325,7 +393,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     }
     Scratch scratch = borrow();
     try {
-      return upkeep.next(scratch, linked.get(), size);
+      return upkeep.next(scratch, linked.get(), size, current);
     } finally {
       giveBack(scratch);
     }
@@ -382,6 +450,25 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   /** Vectors that wait for {@link #encodeNext}. */
   public int unencoded() {
     return changes.unencoded();
+  }
+
+  /** Names the vectors that searches of the present may find, by which their effort is measured. */
+  public void current(OrdinalFilter vectors) {
+    current = vectors;
+  }
+
+  /** Whether the graph was searched in the last seconds. */
+  public boolean isSearched() {
+    return System.nanoTime() - searchedNanos < SEARCHED_NANOS;
+  }
+
+  private void countSearch() {
+    searches.increment();
+    long now = System.nanoTime();
+    // Each write would take the field out of the caches of the other cores.
+    if (now - searchedNanos > SEARCHED_NANOS / 10) {
+      searchedNanos = now;
+    }
   }
 
   /** Searches of the graph since the last call. */
@@ -471,7 +558,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
-      searches.increment();
+      countSearch();
       return new IndexSearch(scratch, exact, copies, size, query, k, filter)
           .search(needed, ef, upkeep.effort(), limit, changes.wasQuantized());
     } finally {
@@ -485,7 +572,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
-      searches.increment();
+      countSearch();
       return new IndexSearch(scratch, exact, copies, size, query, k, filter)
           .estimate(ef, upkeep.effort(), limit);
     } finally {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -45,18 +46,43 @@ class MetadataIndexTest {
     return seed;
   }
 
+  private static Candidates plan(
+      MetadataIndex index, Filter filter, MetadataSchema schema, RoaringBitmap rows) {
+    var planner =
+        new FilterPlanner(
+            schema,
+            key ->
+                Optional.of(index.view())
+                    .filter(_ ->
+                        schema.fields().entrySet().containsAll(key.schema().fields().entrySet())),
+            _ -> Optional.empty());
+    return Candidates.of(planner.plan(filter), rows, _ -> {});
+  }
+
+  private static Candidates plan(
+      MetadataIndex index, Filter filter, MetadataSchema schema, Map<Integer, byte[]> rows) {
+    return plan(
+        index,
+        filter,
+        schema,
+        RoaringBitmap.bitmapOf(rows.keySet().stream().mapToInt(row -> row).toArray()));
+  }
+
+  private static boolean allows(Candidates candidates, int row, boolean matches) {
+    return matches ? candidates.possible().contains(row) : !candidates.certain().contains(row);
+  }
+
   /** What the index says must be right for every row; answers how many rows it left open. */
   private static int check(
       MetadataIndex index, Filter filter, Map<Integer, byte[]> rows, MetadataSchema schema) {
-    Candidates candidates = index.plan(filter);
-    assertThat(candidates.bound()).isEqualTo(index.bound());
+    Candidates candidates = plan(index, filter, schema, rows);
     FilterMatcher matcher = FilterMatcher.of(filter, schema);
     String text = RandomFilters.sql(filter);
     int open = 0;
     for (Map.Entry<Integer, byte[]> row : rows.entrySet()) {
       boolean matches = matcher.matches(row.getValue());
-      boolean may = candidates.mayMatch(row.getKey());
-      boolean must = candidates.mustMatch(row.getKey());
+      boolean may = candidates.possible().contains(row.getKey());
+      boolean must = candidates.certain().contains(row.getKey());
       if (matches ? !may : must) {
         throw new AssertionError(
             "row %d %s: matches %s, may %s, must %s: %s"
@@ -153,8 +179,8 @@ class MetadataIndexTest {
     }
     assertThat(check(index, FilterParser.fromSql("u = 1"), rows, RandomFilters.SCHEMA))
         .isEqualTo(rows.size());
-    assertThat(index.plan(FilterParser.fromSql("u = 1")).narrowed()).isFalse();
-    assertThat(index.plan(FilterParser.fromSql("u = 1 AND k = 'a'")).narrowed()).isTrue();
+    assertThat(check(index, FilterParser.fromSql("u = 1 AND k = 'a'"), rows, RandomFilters.SCHEMA))
+        .isLessThan(rows.size() / 4);
   }
 
   @Test
@@ -179,19 +205,19 @@ class MetadataIndexTest {
     Map<Integer, byte[]> rows = fill(index, random, new Random(seed), 1_500, false);
     for (int i = 0; i < 100; i++) {
       Filter filter = random.filter(3);
-      Candidates candidates = index.plan(filter);
+      Candidates candidates = plan(index, filter, withoutTime, rows);
       rows.forEach((row, metadata) -> {
         boolean matches = ReferenceFilter.matches(filter, MetadataSchema.EMPTY, metadata);
-        assertThat(matches ? candidates.mayMatch(row) : !candidates.mustMatch(row)).isTrue();
+        assertThat(allows(candidates, row, matches)).isTrue();
       });
     }
   }
 
   @Test
-  void longTermsAndManyValuesAreLeftToTheMatcher() {
+  void longTermsAndManyValuesAreIndexed() {
     MetadataSchema schema = MetadataSchema.of(Map.of("k", "keyword", "i", "integer"));
     MetadataIndex index = MetadataIndex.create(schema);
-    String longText = "x".repeat(Tail.TERM_BYTES_MAX + 1);
+    String longText = "x".repeat(700_000);
     StringBuilder many = new StringBuilder("0");
     for (int i = 1; i < 200; i++) {
       many.append(',').append(i);
@@ -200,13 +226,13 @@ class MetadataIndexTest {
     rows.put(0, bytes("{\"k\":\"" + longText + "\"}"));
     rows.put(1, bytes("{\"i\":[" + many + "]}"));
     rows.put(2, bytes("{\"k\":\"" + longText.substring(1) + "\",\"i\":199}"));
+    rows.put(3, bytes("{\"k\":\"" + "y".repeat(300) + "\"}"));
     rows.forEach(index::add);
     for (String sql :
-        List.of("k = '" + longText + "'", "k > 'x'", "i = 199", "NOT i = 199", "i = 3")) {
-      check(index, FilterParser.fromSql(sql), rows, schema);
+        List.of("k = '" + "y".repeat(300) + "'", "k > 'x'", "i = 199", "NOT i = 199", "i = 3")) {
+      assertThat(check(index, FilterParser.fromSql(sql), rows, schema)).isZero();
     }
-    assertThat(index.plan(FilterParser.fromSql("i = 199")).mayMatch(1)).isTrue();
-    assertThat(index.plan(FilterParser.fromSql("i = 3")).mustMatch(1)).isTrue();
+    assertThat(index.view().segments()).as("the tail is bounded by its bytes").hasSize(1);
   }
 
   @Test
@@ -223,12 +249,9 @@ class MetadataIndexTest {
     for (int i = 0; i < 40; i++) {
       check(index, random.filter(3), rows, RandomFilters.SCHEMA);
     }
-    Candidates candidates = index.plan(FilterParser.fromSql("i = 1"));
-    for (int row : later.keySet()) {
-      if (candidates.mayMatch(row) != candidates.mustMatch(row)) {
-        throw new AssertionError("row " + row + " is left open");
-      }
-    }
+    assertThat(check(index, FilterParser.fromSql("i = 1"), later, RandomFilters.SCHEMA)).isZero();
+    assertThat(index.covers(first)).isTrue();
+    assertThat(index.covers(RandomFilters.SCHEMA)).isFalse();
   }
 
   @Test
@@ -241,11 +264,13 @@ class MetadataIndexTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(index.bound()).isEqualTo(6);
     index.add(6, bytes("{\"i\":1}"));
-    assertThat(index.plan(FilterParser.fromSql("k = 'a'")).possible())
+    RoaringBitmap both = RoaringBitmap.bitmapOf(5, 6);
+    assertThat(plan(index, FilterParser.fromSql("k = 'a'"), RandomFilters.SCHEMA, both).possible())
         .isEqualTo(RoaringBitmap.bitmapOf(5));
-    assertThat(index.plan(FilterParser.fromSql("NOT k = 'a'")).possible())
+    assertThat(
+            plan(index, FilterParser.fromSql("NOT k = 'a'"), RandomFilters.SCHEMA, both).possible())
         .isEqualTo(RoaringBitmap.bitmapOf(6));
-    assertThat(index.plan(Filter.ALL).possible()).isEqualTo(RoaringBitmap.bitmapOf(5, 6));
+    assertThat(plan(index, Filter.ALL, RandomFilters.SCHEMA, both).possible()).isEqualTo(both);
   }
 
   @Test
@@ -270,7 +295,8 @@ class MetadataIndexTest {
       Filter filter = random.filter(3);
       check(index, filter, rows, RandomFilters.SCHEMA);
       check(opened, filter, rows, RandomFilters.SCHEMA);
-      assertThat(opened.plan(filter).possible()).isEqualTo(index.plan(filter).possible());
+      assertThat(plan(opened, filter, RandomFilters.SCHEMA, rows).possible())
+          .isEqualTo(plan(index, filter, RandomFilters.SCHEMA, rows).possible());
     }
     List<StoredFile> again = opened.cut().write(directory, 2);
     assertThat(again).containsAll(files.subList(0, 1));
@@ -284,7 +310,7 @@ class MetadataIndexTest {
     assertThat(files).isEmpty();
     MetadataIndex opened = MetadataIndex.open(directory, files, RandomFilters.SCHEMA);
     assertThat(opened.bound()).isZero();
-    assertThat(opened.plan(Filter.ALL).possible().isEmpty()).isTrue();
+    assertThat(opened.view().segments()).isEmpty();
   }
 
   @Test
@@ -350,12 +376,14 @@ class MetadataIndexTest {
               while (!done.get() || plans < 20) {
                 Filter filter = filters.get(choice.nextInt(filters.size()));
                 FilterMatcher matcher = FilterMatcher.of(filter, RandomFilters.SCHEMA);
-                Candidates candidates = index.plan(filter);
-                for (int probe = 0; probe < 50 && candidates.bound() > 0; probe++) {
-                  int row = choice.nextInt(candidates.bound());
+                int bound = index.bound();
+                Candidates candidates =
+                    plan(
+                        index, filter, RandomFilters.SCHEMA, RoaringBitmap.bitmapOfRange(0, bound));
+                for (int probe = 0; probe < 50 && bound > 0; probe++) {
+                  int row = choice.nextInt(bound);
                   boolean matches = matcher.matches(data.get(row));
-                  assertThat(matches ? candidates.mayMatch(row) : !candidates.mustMatch(row))
-                      .isTrue();
+                  assertThat(allows(candidates, row, matches)).isTrue();
                 }
                 plans++;
               }

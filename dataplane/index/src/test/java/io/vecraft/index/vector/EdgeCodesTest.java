@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.vecraft.index.memory.AllMemory;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,43 @@ class EdgeCodesTest {
         .flatMap(metric ->
             Stream.of(1, 2, 17, 64, 100, 384, 2000, 4200)
                 .map(dimension -> Arguments.of(metric, dimension)));
+  }
+
+  @Test
+  void aCopiedRowEqualsOneThatNeverHadTheLostNeighbours() {
+    float[][] vectors = TestVectors.gaussian(TestVectors.random("copied row"), 41, 100);
+    var config = new VectorIndexConfig(100, Metric.L2, 32, 100, Quantization.NONE, 1000);
+    try (var encoding = FloatEncoding.create(config);
+        var old = new EdgeCodes(config, encoding);
+        var copy = new EdgeCodes(config, encoding);
+        var expected = new EdgeCodes(config, encoding)) {
+      IntStream.range(0, vectors.length).forEach(i -> encoding.add(i, vectors[i]));
+      fill(old, IntStream.rangeClosed(1, 40));
+      // The last slots take the places of the lost ones.
+      fill(expected, IntStream.rangeClosed(1, 37).map(n -> n == 20 ? 39 : n == 3 ? 38 : n));
+
+      assertThat(copy.copy(old, 0, 0, n -> n == 3 || n == 20 || n == 40 ? -1 : n)).isTrue();
+      assertThat(firstRow(copy)).isEqualTo(firstRow(expected));
+    }
+  }
+
+  private static void fill(EdgeCodes codes, IntStream neighbours) {
+    float[] from = new float[codes.length()];
+    float[] to = new float[codes.length()];
+    codes.rotated(0, from);
+    neighbours.forEach(neighbour -> {
+      codes.rotated(neighbour, to);
+      codes.put(0, neighbour, from, to, new int[0], 0);
+    });
+    codes.complete(0, from);
+  }
+
+  private static byte[] firstRow(EdgeCodes codes) {
+    byte[] bytes = new byte[codes.rowBytes()];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = AllMemory.getByte(codes.row(0), i);
+    }
+    return bytes;
   }
 
   /** Vectors of which each but the first is a neighbour of all that come before it. */

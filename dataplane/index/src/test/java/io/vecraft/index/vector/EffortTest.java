@@ -31,6 +31,25 @@ class EffortTest {
     checkRise(config, TestVectors.gaussian(random, COUNT + QUERIES, 20));
   }
 
+  @Test
+  void endedVectorsDoNotRaiseIt() {
+    var config = new VectorIndexConfig(20, Metric.L2, 4, 16, Quantization.NONE, 2 * COUNT);
+    float[][] queries = TestVectors.gaussian(random, QUERIES, 20);
+    try (VectorIndex index = filled(config, TestVectors.gaussian(random, COUNT, 20))) {
+      // The current ones lie on a line far from those, where no walk misses any.
+      for (int i = 0; i < COUNT / 3; i++) {
+        float[] vector = new float[20];
+        vector[0] = 100 + i + random.nextFloat();
+        index.append(vector);
+      }
+      index.current(ordinal -> ordinal >= COUNT);
+      long before = compared(index, queries);
+      Arrays.stream(index.unlinked()).forEach(index::link);
+      assertThat(index.reviewNext()).isFalse();
+      assertThat(compared(index, queries)).isLessThan(before * 11 / 10);
+    }
+  }
+
   /** The errors of the codes are as large as the differences within a cluster. */
   @Test
   void searchesCompareMoreVectorsExactlyWhereCodesHideResults() throws IOException {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -22,6 +23,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +40,7 @@ class BudgetsTest {
   private static final String PASSAGES = "{'provider':'hashing','dimension':64,'passages':true}";
   private static final int REPEATS = 15;
   private static final int SAMPLES = 5;
+  private static final int LIVE = 6_000;
   private static final Random RANDOM = new Random(1);
 
   @TempDir static Path directory;
@@ -61,6 +64,31 @@ class BudgetsTest {
             .collect(Collectors.joining(",")));
     fill("documents", 10, _ -> 5_000);
     fill("growing", 2 * SAMPLES * 3, i -> i % 2 == 0 ? 3_000 : 30_000);
+    server.ok("PUT", "live", "{'dimension':4,'schema':{'key':'keyword','readers':'keyword'}}");
+    store("live", LIVE, BudgetsTest::live);
+    server.ok("PATCH", "live", "{'schema':{'late':'keyword'}}");
+  }
+
+  /** Each condition of {@link #aFilterCostsWhatItMatches} holds in one of 300 records. */
+  private static String live(int record) {
+    int group = record % 300;
+    String readers =
+        IntStream.range(0, 64).mapToObj(i -> "'all" + i + "',").collect(Collectors.joining());
+    return ("'key':'v%d','late':'v%<d','free':'v%<d','readers':[%s'v%1$d'],"
+            + "'at':{'lat':%d,'lon':%1$d.0e-1},'items':[{'c':%1$d,'s':1},{'c':-1,'s':2}]")
+        .formatted(group, readers, group % 80);
+  }
+
+  private static void store(String name, int records, IntFunction<String> metadata) {
+    for (int from = 0; from < records; from += 1_000) {
+      server.upsert(
+          name,
+          IntStream.range(from, from + 1_000)
+              .mapToObj(i ->
+                  "{'id':'r%d','vector':%s,'metadata':{%s}}"
+                      .formatted(i, RANDOM.ints(4, 1, 999).boxed().toList(), metadata.apply(i)))
+              .collect(Collectors.joining(",")));
+    }
   }
 
   @AfterAll
@@ -160,6 +188,41 @@ class BudgetsTest {
     assertThat(runs).as("rounds").isEqualTo(rounds);
     assertThat(threads).as("hand-offs").isLessThanOrEqualTo(handOffs);
     assertThat(wasDirect).as("direct path").isEqualTo(isDirect);
+  }
+
+  /** Parsing every record would allocate many times as much. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'late':'v7'",
+        "'readers':'v7'",
+        "'free':'v7'",
+        "'at':{'$geo':{'center':{'lat':7,'lon':0.7},'radius_m':1000}}",
+        "'items':{'$elem_match':{'c':7,'s':1}}"
+      })
+  void aFilterCostsWhatItMatches(String filter) {
+    String search = "{'vector':[1,2,3,4],'filters':{%s}}";
+    long ofKeyword = least(BudgetsTest::allocated, "live/search", search.formatted("'key':'v7'"));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(() ->
+            assertThat(least(BudgetsTest::allocated, "live/search", search.formatted(filter)))
+                .isLessThanOrEqualTo(3 * ofKeyword));
+    assertThat(server.post("live/vectors/count", "{'filters':{%s}}", filter).path("count").asInt())
+        .isEqualTo(LIVE / 300);
+  }
+
+  @Test
+  void aSearchDoesNotPayForDeletedRecords() {
+    server.ok("PUT", "left", "{'dimension':4}");
+    store("left", LIVE, record -> "'n':" + record);
+    server.post("left/vectors/delete", "{'ack':'applied','filters':{'n':{'$gte':50}}}");
+    await()
+        .atMost(Duration.ofMinutes(10))
+        .until(() -> metric("vecraft_storage_vectors_not_indexed") == 0);
+    assertThat(
+            server.post("left/search", "{'vector':[1,2,3,4]}").at("/search_info/visited").asInt())
+        .isBetween(10, 50);
   }
 
   /** Each search is the first to choose passages of its document. */

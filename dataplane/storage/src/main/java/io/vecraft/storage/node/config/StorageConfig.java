@@ -104,6 +104,11 @@ public record StorageConfig(
     return 32L * unlinkedMax;
   }
 
+  /** The same for a graph that is being searched. It leaves room for the writes on their way. */
+  public int unlinkedWhileSearched() {
+    return unlinkedMax / 2;
+  }
+
   /** The same with another interval of checkpoints. */
   public StorageConfig withCheckpointInterval(Duration interval) {
     return with(c -> c.checkpointInterval = interval);

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Threads that put waiting vectors of all shards into their graphs, and texts into their index.
- * While nothing waits, they help a compaction.
+ * Threads that put waiting vectors of all shards into their graphs, and texts and fields into their
+ * indexes. While nothing waits, they help a compaction.
  */
 public final class Linkers implements AutoCloseable {
   private static final int YIELDING_BACKLOG_MAX = 256;
@@ -89,8 +89,8 @@ public final class Linkers implements AutoCloseable {
   }
 
   /**
-   * Indexes some vectors and texts of one shard, so that no shard waits for another; whether any
-   * waited.
+   * Indexes some vectors, texts and fields of one shard, so that no shard waits for another;
+   * whether any waited.
    *
    * @param waitForText one thread at a time indexes texts; whether to wait for that one
    */
@@ -102,6 +102,7 @@ public final class Linkers implements AutoCloseable {
     try (Lease lease = leased.get()) {
       try {
         boolean worked = lease.state().text().follow(waitForText);
+        worked |= lease.state().fields().buildSome();
         for (ShardVectors vectors : lease.state().graphs()) {
           worked |= vectors.linkSome(() -> giveWay(vectors.unlinked()));
         }

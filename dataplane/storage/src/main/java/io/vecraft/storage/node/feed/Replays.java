@@ -238,7 +238,10 @@ public final class Replays implements AutoCloseable {
       if (pace.getAsBoolean()
           && target.feeds().stream()
               .map(feed -> feed.lease().state())
-              .anyMatch(state -> state.unlinkedVectors() > 0 || state.text().backlog() > 0)) {
+              .anyMatch(state ->
+                  state.unlinkedVectors() > 0
+                      || state.text().backlog() > 0
+                      || state.fields().isBehind())) {
         linkers.announce();
       }
     }

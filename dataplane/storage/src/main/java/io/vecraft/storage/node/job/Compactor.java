@@ -34,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes versions below their horizon from shards, one shard at a time, on a separate thread: the
- * new graph takes as long to build as the first one did. A shard whose graph is of an older version
- * gets a new one in the same way, whatever there is to remove; until it is complete the old one
- * serves, and after a restart in between the work begins again.
+ * Removes versions below their horizon from shards, one shard at a time, on a separate thread. A
+ * shard whose graph is of an older version gets a new one in the same way, whatever there is to
+ * remove; until it is complete the old one serves, and after a restart in between the work begins
+ * again.
  *
  * <p>With idle {@link Linkers} the thread uses a part of the cores, less while replay is late, and
  * writes the result at a limited rate. Other replicas of the shard wait for their turn, and then

@@ -103,7 +103,7 @@ abstract class ReplicaReads implements ShardReader {
     long safePoint = safePoint();
     return use(m ->
         IntStream.range(0, ids.size())
-            .filter(i -> m.reads().versions(ids.get(i), safePoint, versions) == versions)
+            .filter(i -> m.reads().hasVersions(ids.get(i), safePoint, versions))
             .findFirst());
   }
 

@@ -384,7 +384,12 @@ public final class ShardReplica extends ReplicaReads {
 
   @Override
   public boolean isGraphOverloaded() {
-    return unlinkedVectors() > config.unlinkedOverload();
+    return measure(state ->
+            state.unlinkedVectors() > config.unlinkedOverload()
+                || state.graphs().stream()
+                    .anyMatch(graph ->
+                        graph.unlinked() > config.unlinkedWhileSearched() && graph.isSearched()))
+        .orElse(false);
   }
 
   @Override

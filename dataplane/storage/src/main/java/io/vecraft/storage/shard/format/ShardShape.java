@@ -25,7 +25,6 @@ import java.util.Map;
  *     then only what an empty shard begins with
  * @param named the other vectors
  * @param textFields by path in the metadata
- * @param indexes those fields of {@code schema} by which earlier rows are indexed too
  * @param vectorDroppedAfter as the definition has it
  * @param dropsDefaultVector whether the column of another embedding has replaced it for good
  */
@@ -35,7 +34,6 @@ public record ShardShape(
     boolean automatic,
     Map<String, VectorDefinition> named,
     Map<String, TextField> textFields,
-    MetadataSchema indexes,
     long vectorDroppedAfter,
     boolean dropsDefaultVector) {
   static final int DIMENSION_MAX = 1 << 16;
@@ -76,22 +74,8 @@ public record ShardShape(
         automatic,
         Embedding.storedVectors(definition),
         definition.getTextFieldsMap(),
-        MetadataSchema.of(definition.getIndexesMap()),
         definition.getVectorDroppedAfter(),
         Standby.dropsDefaultVector(definition));
-  }
-
-  /** The same with other declared fields. */
-  public ShardShape with(MetadataSchema other) {
-    return new ShardShape(
-        vectors,
-        other,
-        automatic,
-        named,
-        textFields,
-        indexes,
-        vectorDroppedAfter,
-        dropsDefaultVector);
   }
 
   /** The same for the index of a named dense vector. */
@@ -106,19 +90,12 @@ public record ShardShape(
             vectors.maxVectors(),
             vectors.layout());
     return new ShardShape(
-        config,
-        schema,
-        automatic,
-        named,
-        textFields,
-        indexes,
-        vectorDroppedAfter,
-        dropsDefaultVector);
+        config, schema, automatic, named, textFields, vectorDroppedAfter, dropsDefaultVector);
   }
 
   /** The same without a choice of the node. */
   public ShardShape fixed() {
     return new ShardShape(
-        vectors, schema, false, named, textFields, indexes, vectorDroppedAfter, dropsDefaultVector);
+        vectors, schema, false, named, textFields, vectorDroppedAfter, dropsDefaultVector);
   }
 }

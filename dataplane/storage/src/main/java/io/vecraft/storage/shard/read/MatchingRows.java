@@ -17,11 +17,10 @@ public final class MatchingRows {
 
   private final VersionTable rows;
   private final Optional<TenantRows> tenant;
-  private final long asOf;
   private final Deadline deadline;
   private final String work;
-  private final Optional<Narrowing> narrowing;
-  private final RoaringBitmap possible;
+  private final Narrowing narrowing;
+  private RoaringBitmap possible;
   private @Nullable RoaringBitmap all;
   private int steps;
 
@@ -33,15 +32,10 @@ public final class MatchingRows {
       Deadline deadline) {
     this.tenant = tenant;
     this.rows = state.rows();
-    this.asOf = asOf;
     this.deadline = deadline;
     this.work = "reading the records of shard " + state.id().shard();
-    this.narrowing = Narrowing.of(state, tenant, filter, asOf, deadline);
-    int end = rows.firstAbove(asOf);
-    this.possible =
-        narrowing
-            .map(n -> n.possibleBelow(end))
-            .orElseGet(() -> RoaringBitmap.bitmapOfRange(0, end));
+    this.narrowing = new Narrowing(state, tenant, filter.orElse(Filter.ALL), asOf, deadline);
+    this.possible = narrowing.possible();
   }
 
   /** The tenant that all of them belong to. */
@@ -51,25 +45,22 @@ public final class MatchingRows {
 
   /** Keeps only these rows; called before any other method. */
   public void restrictTo(RoaringBitmap others) {
-    possible.and(others);
+    possible = RoaringBitmap.and(possible, others);
   }
 
-  /** Has every row that is accepted. Not to be changed. */
+  /** Visible rows, among which is every one that is accepted. Not to be changed. */
   public RoaringBitmap possible() {
     return possible;
   }
 
-  /** Whether one of the {@link #possible} rows is visible and passes the filter. */
+  /** Whether one of the {@link #possible} rows passes the filter. */
   public boolean accepts(int row) {
     step();
-    if (all != null) {
-      return all.contains(row);
-    }
-    return rows.visible(row, asOf) && (narrowing.isEmpty() || narrowing.get().matches(row));
+    return all == null ? narrowing.confirms(row) : all.contains(row);
   }
 
   public long count() {
-    return countUpTo(Long.MAX_VALUE);
+    return all().getLongCardinality();
   }
 
   public long countUpTo(long most) {
@@ -83,19 +74,20 @@ public final class MatchingRows {
   /** All accepted rows. Not to be changed. */
   public RoaringBitmap all() {
     if (all == null) {
-      all = findAll();
+      all = narrowing.exact() ? possible : findAll();
     }
     return all;
   }
 
   private RoaringBitmap findAll() {
     RoaringBitmapWriter<RoaringBitmap> accepted = RoaringBitmapWriter.writer().get();
-    possible.forEach((int row) -> {
-      if (accepts(row)) {
-        accepted.add(row);
-      }
-    });
-    return accepted.get();
+    RoaringBitmap.andNot(possible, narrowing.certain())
+        .forEach((int row) -> {
+          if (accepts(row)) {
+            accepted.add(row);
+          }
+        });
+    return RoaringBitmap.or(accepted.get(), RoaringBitmap.and(possible, narrowing.certain()));
   }
 
   /**
@@ -103,21 +95,8 @@ public final class MatchingRows {
    * walking the ids of the shard. Records that a filter names by id are never searched for.
    */
   boolean areFew(int limit) {
-    long byId = narrowing.map(Narrowing::foundById).orElse(0L);
-    long most = Math.max(byId, (long) Math.sqrt((double) limit * rows.size()));
-    if (possible.getLongCardinality() <= most) {
-      return true;
-    }
-    if (byId == 0 && !narrowing.map(Narrowing::exact).orElse(false)) {
-      return false;
-    }
-    // Most of the rows may have ended, as those that the sweeper of expired records asks for.
-    long visible = 0;
-    IntIterator each = possible.getIntIterator();
-    while (visible <= most && each.hasNext()) {
-      visible += rows.visible(each.next(), asOf) ? 1 : 0;
-    }
-    return visible <= most;
+    long most = Math.max(narrowing.foundById(), (long) Math.sqrt((double) limit * rows.size()));
+    return possible.getLongCardinality() <= most;
   }
 
   /** Counts one step of work, and now and then checks the deadline. */

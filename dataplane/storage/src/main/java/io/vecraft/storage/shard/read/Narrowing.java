@@ -3,42 +3,41 @@ package io.vecraft.storage.shard.read;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterMatcher;
+import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.metadata.Candidates;
-import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.storage.shard.state.PayloadLog;
 import io.vecraft.storage.shard.state.ShardState;
 import java.util.Optional;
-import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A filter over the rows of a shard: which rows the indexes of fields, ids and text let through,
- * and the matcher for those that they cannot decide. Rows from {@link #bound()} on are not covered
- * by the index.
+ * A filter over the rows that are visible at a timestamp: which of them the indexes of fields, ids
+ * and text let through, and the matcher for those that they cannot decide. Used by one thread.
  */
 public final class Narrowing {
-  /** A tenant with so few rows matches each, because the index of fields plans the whole shard. */
+  /** A tenant with so few rows matches each, because the indexes answer for whole blocks. */
   private static final int MATCHED_ROWS_MAX = 64;
+
+  private static final int PARSED_PER_REPORT = 64;
 
   private final ShardState state;
   private final RowConditions conditions;
   private final FilterMatcher matcher;
-  private final Optional<Candidates> candidates;
+  private final Candidates candidates;
+  private int parsed;
 
-  /** Answers for the rows that are visible at {@code asOf}. */
-  Narrowing(ShardState state, Filter filter, long asOf, Deadline deadline) {
-    this(state, Optional.empty(), filter, asOf, deadline);
-  }
-
-  private Narrowing(
+  Narrowing(
       ShardState state, Optional<TenantRows> tenant, Filter filter, long asOf, Deadline deadline) {
+    MetadataSchema schema = state.schema();
     this.state = state;
     this.conditions = new RowConditions(state, tenant.map(TenantRows::name), asOf, deadline);
-    this.matcher = FilterMatcher.of(filter, state.schema(), conditions);
+    this.matcher = FilterMatcher.of(filter, schema, conditions);
+    RoaringBitmap visible = tenant.map(TenantRows::visible).orElseGet(() -> state.rows().at(asOf));
+    boolean all = filter.equals(Filter.ALL);
     this.candidates =
-        tenant.isPresent()
-            ? Optional.of(plan(tenant.get().versions(), filter, asOf))
-            : plan(filter, asOf);
+        all || (tenant.isPresent() && visible.getCardinality() <= MATCHED_ROWS_MAX)
+            ? Candidates.among(visible, all)
+            : state.fields().plan(filter, schema, conditions::rows, visible);
   }
 
   /** The records of a tenant that pass a filter; empty if there is neither. */
@@ -53,58 +52,33 @@ public final class Narrowing {
         : Optional.of(new Narrowing(state, tenant, filter.orElse(Filter.ALL), asOf, deadline));
   }
 
-  private Optional<Candidates> plan(Filter filter, long asOf) {
-    Optional<MetadataIndex> index = state.metadata();
-    if (index.isEmpty() && conditions.hasRows()) {
-      int end = state.rows().firstAbove(asOf);
-      return Optional.of(MetadataIndex.planWithoutFields(filter, conditions::rows, end));
-    }
-    return index.map(i -> i.plan(filter, conditions::rows));
-  }
-
-  private Candidates plan(RoaringBitmap own, Filter filter, long asOf) {
-    boolean all = filter.equals(Filter.ALL);
-    if (all || own.getCardinality() <= MATCHED_ROWS_MAX) {
-      return Candidates.among(own, all);
-    }
-    return plan(filter, asOf).map(c -> c.within(own)).orElseGet(() -> Candidates.among(own, false));
-  }
-
-  /** Whether the record version of a row matches; visibility is another question. */
+  /** Whether a row is visible and matches. */
   public boolean matches(int row) {
-    if (candidates.isPresent()) {
-      if (candidates.get().mustMatch(row)) {
-        return true;
-      }
-      if (!candidates.get().mayMatch(row)) {
-        return false;
-      }
+    return candidates.possible().contains(row) && confirms(row);
+  }
+
+  /** Whether one of the {@link #possible} rows matches. */
+  boolean confirms(int row) {
+    if (candidates.exact() || candidates.certain().contains(row)) {
+      return true;
     }
-    byte[] metadata =
-        matcher.readsMetadata()
-            ? state.payloads().metadata(state.rows().payload(row))
-            : PayloadLog.EMPTY;
-    return matcher.matches(metadata, row);
-  }
-
-  /** Rows below it are narrowed. */
-  public int bound() {
-    return candidates.map(Candidates::bound).orElse(0);
-  }
-
-  /** The rows below {@link #bound()} that may match, ascending. */
-  public PeekableIntIterator possible() {
-    return candidates.map(Candidates::possible).orElseGet(RoaringBitmap::new).getIntIterator();
-  }
-
-  /** A new set of all rows below {@code end} that may match. */
-  RoaringBitmap possibleBelow(int end) {
-    RoaringBitmap rows = RoaringBitmap.bitmapOfRange(0, end);
-    candidates.ifPresent(narrowed -> rows.and(narrowed.possible()));
-    if (bound() < end) {
-      rows.add(bound(), (long) end);
+    if (!matcher.readsMetadata()) {
+      return matcher.matches(PayloadLog.EMPTY, row);
     }
-    return rows;
+    if (++parsed % PARSED_PER_REPORT == 0) {
+      candidates.parsed().accept(PARSED_PER_REPORT);
+    }
+    return matcher.matches(state.payloads().metadata(state.rows().payload(row)), row);
+  }
+
+  /** The visible rows that may match. Not to be changed. */
+  public RoaringBitmap possible() {
+    return candidates.possible();
+  }
+
+  /** Those of them that are known to match. Not to be changed. */
+  RoaringBitmap certain() {
+    return candidates.certain();
   }
 
   /** How many records the filter names by their ids. */
@@ -112,14 +86,8 @@ public final class Narrowing {
     return conditions.foundById();
   }
 
-  /** How many of the rows below {@code end} may match. */
-  public long possibleCount(int end) {
-    long covered = candidates.map(c -> c.possible().getLongCardinality()).orElse(0L);
-    return Math.min(end, covered + Math.max(0, end - bound()));
-  }
-
-  /** Whether the index decides alone for the rows that it covers. */
+  /** Whether the indexes decide alone. */
   boolean exact() {
-    return candidates.map(Candidates::exact).orElse(false);
+    return candidates.exact();
   }
 }

@@ -25,6 +25,8 @@ final class SearchPlanner {
   private static final double CHECK_COST = 0.5;
 
   private static final int SAMPLES = 256;
+  private static final int SAMPLES_MIN = 8;
+  private static final int CONFIRMED_PER_HIT = 16;
 
   /** How many times longer the walk of a query is that {@link #isAmongRefused}. */
   private static final int EF_FACTOR_AMONG_REFUSED = 4;
@@ -102,23 +104,36 @@ final class SearchPlanner {
   }
 
   /**
-   * The share of rows that match, estimated from some of them at equal distances.
+   * The share of some items that match, estimated from samples at equal distances.
    *
-   * @param rows all rows
-   * @param possible rows that may match: an upper bound
+   * @param weight the part of the shard that they are, which decides how exact it must be
    */
-  static double sampledShare(int rows, long possible, IntPredicate matches) {
-    if (rows == 0) {
-      return 0;
-    }
-    int samples = Math.min(SAMPLES, rows);
+  static double sampledShare(int items, double weight, IntPredicate matches) {
+    int samples = Math.min(items, Math.max(SAMPLES_MIN, (int) (SAMPLES * weight)));
     int matching = 0;
     for (int i = 0; i < samples; i++) {
-      if (matches.test((int) ((long) i * rows / samples))) {
+      if (matches.test((int) ((long) i * items / samples))) {
         matching++;
       }
     }
     // Half a sample more, so that a share is never taken for zero because it was not met.
-    return Math.min((double) possible / rows, (matching + 0.5) / samples);
+    return samples == 0 ? 0 : Math.min(1, (matching + 0.5) / samples);
+  }
+
+  /** Whether so many vectors have ended that a search is planned as one with a filter. */
+  static boolean areManyEnded(double visibleShare) {
+    return visibleShare < 0.75;
+  }
+
+  /**
+   * How many of the nearest candidates of an index should be given to the matcher first, or 0 for
+   * all candidates. Comparing a vector is much cheaper than parsing its record, and where an index
+   * has left few rows, many of them match.
+   */
+  static int nearestToConfirm(int k, long possible, int records) {
+    long nearest = (long) CONFIRMED_PER_HIT * k;
+    return nearest < Math.min(possible, VectorIndex.K_MAX) && 4 * possible <= records
+        ? (int) nearest
+        : 0;
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard.read;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.hash.Hasher;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,7 @@ public final class ShardReads {
   private final PayloadLog payloads;
   private final ShardVectors vectors;
   private final IdOrder order;
+  private final Supplier<VersionCounts> versionCounts;
 
   public ShardReads(ShardState state) {
     this.state = state;
@@ -64,6 +67,7 @@ public final class ShardReads {
     this.payloads = state.payloads();
     this.vectors = state.vectors();
     this.order = state.orders().bytes();
+    this.versionCounts = Suppliers.memoize(() -> new VersionCounts(state.rows()));
   }
 
   /** The version of a record at {@code stamp}, hidden or not; empty when there is no record. */
@@ -149,7 +153,7 @@ public final class ShardReads {
   private Iterator<Integer> byId(
       MatchingRows matches, IdOrder ids, Predicate<byte[]> reached, int limit, long stamp) {
     return matches.areFew(limit)
-        ? sorted(matches, ids, reached, limit, stamp)
+        ? sorted(matches, ids, reached, limit)
         : Iterators.limit(walk(matches, ids, reached, stamp), limit);
   }
 
@@ -182,15 +186,13 @@ public final class ShardReads {
   }
 
   private Iterator<Integer> sorted(
-      MatchingRows matches, IdOrder ids, Predicate<byte[]> reached, int limit, long stamp) {
+      MatchingRows matches, IdOrder ids, Predicate<byte[]> reached, int limit) {
     var first =
         new Smallest<Map.Entry<byte[], Integer>>(limit, Map.Entry.comparingByKey(ids.order()));
     for (int row : matches.possible()) {
-      if (rows.visible(row, stamp)) {
-        byte[] id = payloads.id(rows.payload(row));
-        if (reached.test(id) && matches.accepts(row)) {
-          first.offer(Map.entry(id, row));
-        }
+      byte[] id = payloads.id(rows.payload(row));
+      if (reached.test(id) && matches.accepts(row)) {
+        first.offer(Map.entry(id, row));
       }
     }
     return first.sorted().stream().map(Map.Entry::getValue).iterator();
@@ -262,25 +264,16 @@ public final class ShardReads {
     return versions;
   }
 
-  /**
-   * Versions of a record that somebody may read who reads at or above {@code safePoint}; at most
-   * {@code atMost} are counted.
-   */
-  public int versions(String id, long safePoint, int atMost) {
-    int row = state.ids().find(id.getBytes(StandardCharsets.UTF_8));
-    int count = 0;
-    while (row != NONE && count < atMost) {
-      count++;
-      // What began before the safe point is the last that can be seen from there.
-      row = rows.begin(row) <= safePoint ? NONE : rows.previous(row);
-    }
-    return count;
+  /** Whether reads at or above {@code safePoint}, which never falls, can see so many versions. */
+  public boolean hasVersions(String id, long safePoint, int versions) {
+    int newest = state.ids().find(id.getBytes(StandardCharsets.UTF_8));
+    return versionCounts.get().reaches(newest, safePoint, versions);
   }
 
   /**
-   * A number that {@link #versions} reaches for no record, found without looking at records. Above
-   * the safe point each version comes from an operation; those that only created a record do not
-   * count, and a record that is created again was deleted before.
+   * A number of {@linkplain #hasVersions versions} that no record has, found without looking at
+   * records. Above the safe point each version comes from an operation; those that only created a
+   * record do not count, and a record that is created again was deleted before.
    */
   public long versionsBound(long safePoint) {
     int size = rows.size();

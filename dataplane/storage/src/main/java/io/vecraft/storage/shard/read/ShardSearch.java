@@ -16,14 +16,17 @@ import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.VersionTable;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * One search of a shard at a stamp. The planner estimates how many records match and takes the
  * graph or an exact scan of the matching ones; vectors that wait for the graph are scanned exactly
  * beside it; and where the graph finds fewer than k, the scan decides whether more exist. A search
- * without an {@code ef} is planned again if its query lies among refused records.
+ * without an {@code ef} is planned again if its query lies among refused records. Many ended
+ * vectors count as a filter.
  *
  * <p>Used by one thread.
  */
@@ -31,6 +34,8 @@ public final class ShardSearch {
   /** The strategy that compares all matching records. */
   public static final String SCAN = "scan";
 
+  private static final String GRAPH = "graph";
+  private static final int SHORT_SCAN_MAX = 16_384;
   private static final int NONE = VersionTable.NONE;
 
   private static final int CHECKS_PER_LOOK_AT_THE_CLOCK = 256;
@@ -122,7 +127,18 @@ public final class ShardSearch {
       return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, SCAN, 0);
     }
     Optional<Narrowing> narrowing = Narrowing.of(state, tenant, filter, stamp, deadline);
-    return narrowing.isPresent() ? filtered(index.get(), narrowing.get()) : unfiltered(index.get());
+    if (narrowing.isPresent()) {
+      return filtered(index.get(), narrowing.get(), "graph_filtered");
+    }
+    return SearchPlanner.areManyEnded(vectors.visibleShare(stamp))
+        ? filtered(index.get(), new Narrowing(state, tenant, Filter.ALL, stamp, deadline), GRAPH)
+        : unfiltered(index.get());
+  }
+
+  /** Whether a search without a filter may have to scan many vectors, to avoid ended ones. */
+  public boolean mayScanLong() {
+    return vectors.size() > SHORT_SCAN_MAX
+        && SearchPlanner.areManyEnded(vectors.visibleShare(stamp));
   }
 
   private Found unfiltered(VectorIndex index) {
@@ -135,30 +151,44 @@ public final class ShardSearch {
     if (result.size() < Math.min(k, vectors.visibleAtMost(stamp))) {
       return scan(index, IntIterator.range(0, size), visible, result.visited());
     }
-    return new Found(result, false, "graph", result.visited());
+    return new Found(result, false, GRAPH, result.visited());
   }
 
-  private Found filtered(VectorIndex index, Narrowing narrowing) {
-    int end = rows.firstAbove(stamp);
+  private Found filtered(VectorIndex index, Narrowing narrowing, String strategy) {
     if (tenant.isPresent()
         && SearchPlanner.scanTenant(vectorsOf(tenant.get().records()), task.getEf())) {
-      return scanMatching(index, narrowing, end, 0);
+      return scanMatching(index, narrowing, 0);
     }
-    long possible = narrowing.possibleCount(end);
+    long possible = narrowing.possible().getLongCardinality();
     double share;
     if (SearchPlanner.areFewVectors(index.size(), possible)) {
       // The rows would say little about the records that have the vector.
       int size = index.size();
       possible = size;
-      share = SearchPlanner.sampledShare(size, size, new CountedMatches(narrowing)::accepts);
+      share = SearchPlanner.sampledShare(size, 1, new CountedMatches(narrowing)::accepts);
     } else {
-      share =
-          narrowing.exact()
-              ? (double) possible / Math.max(1, end)
-              : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
+      int open = (int) possible;
+      double ofRecords = (double) open / Math.max(1, records());
+      // A walk meets the ended vectors too.
+      share = ofRecords * vectors.visibleShare(stamp);
       possible = vectorsOf(possible);
+      // Fewer matches would only speak more for a scan.
+      if (!narrowing.exact() && !scans(index, possible, share)) {
+        IntPredicate matches = i -> look() && narrowing.confirms(narrowing.possible().select(i));
+        share *= SearchPlanner.sampledShare(open, ofRecords, matches);
+      }
     }
-    return filtered(index, narrowing, end, possible, share);
+    return filtered(index, narrowing, possible, share, strategy);
+  }
+
+  private boolean scans(VectorIndex index, long possible, double share) {
+    return task.getExact()
+        || SearchPlanner.scanMatching(index, possible, share, task.getLimit(), effort());
+  }
+
+  private int records() {
+    int end = rows.firstAbove(stamp);
+    return end == 0 ? 0 : rows.live(end - 1);
   }
 
   /** About how many vectors so many records have. */
@@ -167,10 +197,9 @@ public final class ShardSearch {
   }
 
   private Found filtered(
-      VectorIndex index, Narrowing narrowing, int end, long possible, double share) {
-    if (task.getExact()
-        || SearchPlanner.scanMatching(index, possible, share, task.getLimit(), effort())) {
-      return scanMatching(index, narrowing, end, 0);
+      VectorIndex index, Narrowing narrowing, long possible, double share, String strategy) {
+    if (scans(index, possible, share)) {
+      return scanMatching(index, narrowing, 0);
     }
     var matches = new CountedMatches(narrowing);
     long visitMax = SearchPlanner.visitMax(possible);
@@ -184,9 +213,9 @@ public final class ShardSearch {
             && SearchPlanner.isAmongRefused(share, matches.share())
             && scansAmongRefused(index, possible, matches.share());
     if (scanAfterAll || result.size() < k) {
-      return scanMatching(index, narrowing, end, visited);
+      return scanMatching(index, narrowing, visited);
     }
-    return new Found(result, false, "graph_filtered", visited);
+    return new Found(result, false, strategy, visited);
   }
 
   /** A tenant always does: a walk among its neighbours' vectors misses some of its own. */
@@ -195,16 +224,38 @@ public final class ShardSearch {
         || SearchPlanner.scanAmongRefused(index, possible, met, task.getLimit(), effort());
   }
 
-  private boolean accepts(Narrowing narrowing, int row) {
-    return rows.visible(row, stamp) && narrowing.matches(row);
-  }
-
-  private Found scanMatching(VectorIndex index, Narrowing narrowing, int end, long visited) {
-    if (SearchPlanner.areFewVectors(index.size(), narrowing.possibleCount(end))) {
+  private Found scanMatching(VectorIndex index, Narrowing narrowing, long visited) {
+    long possible = narrowing.possible().getLongCardinality();
+    if (SearchPlanner.areFewVectors(index.size(), possible)) {
       IntIterator all = IntIterator.range(0, index.size());
       return scan(index, all, new CountedMatches(narrowing), visited);
     }
-    return scan(index, new Matching(narrowing, end), OrdinalFilter.ALL, visited);
+    int nearest = SearchPlanner.nearestToConfirm(k + 1, possible, records());
+    if (nearest > 0 && !narrowing.exact() && !task.getExact() && !hasCoarseCodes()) {
+      var all = new Matching(narrowing.possible(), _ -> true);
+      SearchResult hits =
+          confirmed(index.scanCodes(query, nearest, all, OrdinalFilter.ALL), narrowing);
+      if (hits.size() > k) {
+        return new Found(hits, true, SCAN, visited + hits.visited());
+      }
+      visited += hits.visited();
+    }
+    var matching = new Matching(narrowing.possible(), narrowing::confirms);
+    return scan(index, matching, OrdinalFilter.ALL, visited);
+  }
+
+  /** The first hits that match. */
+  private SearchResult confirmed(SearchResult hits, Narrowing narrowing) {
+    int[] ordinals = new int[k + 1];
+    float[] distances = new float[k + 1];
+    int size = 0;
+    for (int i = 0; i < hits.size() && size <= k; i++) {
+      if (look() && narrowing.confirms(visibleRows.applyAsInt(hits.ordinals()[i]))) {
+        ordinals[size] = hits.ordinals()[i];
+        distances[size++] = hits.distances()[i];
+      }
+    }
+    return new SearchResult(ordinals, distances, size, hits.visited());
   }
 
   private Found scan(VectorIndex index, IntIterator ordinals, OrdinalFilter filter, long visited) {
@@ -296,11 +347,8 @@ public final class ShardSearch {
     public boolean accepts(int ordinal) {
       look();
       int row = visibleRows.applyAsInt(ordinal);
-      if (row == NONE) {
-        return false;
-      }
       met++;
-      boolean matches = narrowing.matches(row);
+      boolean matches = row != NONE && narrowing.matches(row);
       accepted += matches ? 1 : 0;
       return matches;
     }
@@ -314,13 +362,10 @@ public final class ShardSearch {
     }
   }
 
-  /** The ordinals of the visible records that match, found by their rows. */
+  /** The ordinals of the vectors of those rows that pass a test. */
   private final class Matching implements IntIterator {
-    private final Narrowing narrowing;
-    private final int end;
     private final PeekableIntIterator possible;
-    private int uncovered;
-
+    private final IntPredicate test;
     private int first;
 
     /** The positions among the vectors of the current row that are left. */
@@ -328,32 +373,23 @@ public final class ShardSearch {
 
     private int aheadEnd;
 
-    Matching(Narrowing narrowing, int end) {
-      this.narrowing = narrowing;
-      this.end = end;
-      this.possible = narrowing.possible();
-      this.uncovered = narrowing.bound();
+    Matching(RoaringBitmap possible, IntPredicate test) {
+      this.possible = possible.getIntIterator();
+      this.test = test;
     }
 
     @Override
     public boolean hasNext() {
-      while (ahead == aheadEnd) {
-        int row;
-        if (possible.hasNext()) {
-          row = possible.next();
-        } else if (uncovered < end) {
-          row = uncovered++;
-        } else {
-          return false;
-        }
+      while (ahead == aheadEnd && possible.hasNext()) {
+        int row = possible.next();
         look();
-        if (row < end && vectors.ordinal(row) != NONE && accepts(narrowing, row)) {
-          first = vectors.ordinal(row);
+        first = vectors.ordinal(row);
+        if (first != NONE && test.test(row)) {
           ahead = 0;
           aheadEnd = vectors.count(row);
         }
       }
-      return true;
+      return ahead < aheadEnd;
     }
 
     @Override

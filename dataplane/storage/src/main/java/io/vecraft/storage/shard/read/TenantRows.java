@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
-import org.roaringbitmap.RoaringBitmapWriter;
 
 /** The rows of one tenant up to a timestamp. For one thread. */
 public final class TenantRows {
@@ -71,19 +70,11 @@ public final class TenantRows {
   /** The versions that a read sees. Not to be changed. */
   public RoaringBitmap visible() {
     if (visible == null) {
-      visible = versions().getCardinality() == records() ? versions() : withoutEnded();
+      visible =
+          versions().getCardinality() == records()
+              ? versions()
+              : RoaringBitmap.and(versions(), state.rows().at(asOf));
     }
     return visible;
-  }
-
-  private RoaringBitmap withoutEnded() {
-    RoaringBitmapWriter<RoaringBitmap> current = RoaringBitmapWriter.writer().get();
-    versions()
-        .forEach((int row) -> {
-          if (state.rows().end(row) > asOf) {
-            current.add(row);
-          }
-        });
-    return current.get();
   }
 }

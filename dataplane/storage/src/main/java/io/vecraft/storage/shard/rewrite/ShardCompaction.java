@@ -31,10 +31,9 @@ import java.util.stream.IntStream;
  * read of it has ended.
  *
  * <p>Answers at stamps from the horizon on do not change: rows keep their stamps, and the count of
- * operations goes on from those removed. A graph is built anew of the vectors that are left, rather
- * than mended around those that are gone, so that its quality does not depend on what has been
- * deleted. While it runs the shard takes its memory twice, except for what its layout leaves to
- * files: that is stored as it is copied.
+ * operations goes on from those removed. A graph is copied and repaired around the vectors that are
+ * gone, or built anew if most are. While it runs the shard takes its memory twice, except for what
+ * its layout leaves to files: that is stored as it is copied.
  *
  * <p>A {@linkplain #ofChild child} of a split is made in the same way, of a part of the records. A
  * compaction can also {@linkplain #continuing continue} what another replica has compacted.
@@ -52,6 +51,8 @@ public final class ShardCompaction implements AutoCloseable {
   /** Rows between two looks at whether to stop. */
   private static final int ROWS_PER_LOOK = 1024;
 
+  private static final int STEPS_PER_RELEASE = 256;
+
   private final ShardState from;
   private final Consumer<Releasable> release;
   private final long horizon;
@@ -62,6 +63,8 @@ public final class ShardCompaction implements AutoCloseable {
   private long operationsBelow;
   private int next;
   private int keptBelow;
+  private int steps;
+  private boolean hasGraphs;
   private boolean finished;
 
   /**
@@ -114,6 +117,7 @@ public final class ShardCompaction implements AutoCloseable {
     this.release = release;
     this.child = Optional.empty();
     this.to = compacted;
+    this.hasGraphs = true;
     this.horizon = compacted.compacted().stamp();
     this.outcomesHorizon = compacted.compacted().outcomes();
     this.operationsBelow = compacted.compacted().operations();
@@ -258,9 +262,26 @@ public final class ShardCompaction implements AutoCloseable {
     return from.rows().size() - next;
   }
 
-  /** Copies what there is now; ends early, and returns false, when told to stop. */
+  /**
+   * Copies what there is now, and the first time also the graphs. It ends early, and returns false,
+   * when told to stop; the compaction can then only be closed.
+   */
   public boolean copy(BooleanSupplier stop) {
-    return copy(stop, this::releaseToFiles);
+    if (!copy(stop, this::releaseToFiles)) {
+      return false;
+    }
+    if (hasGraphs) {
+      return true;
+    }
+    hasGraphs = true;
+    return copier.copyGraphs(() -> {
+      copier.followLayout();
+      // The shard may have stepped down since its rows were copied.
+      if (++steps % STEPS_PER_RELEASE == 0) {
+        releaseToFiles();
+      }
+      return stop.getAsBoolean();
+    });
   }
 
   private boolean copy(BooleanSupplier stop, Runnable nowAndThen) {
@@ -297,7 +318,7 @@ public final class ShardCompaction implements AutoCloseable {
   }
 
   /**
-   * Puts what has been copied into the graphs and the text index; ends early, and returns false,
+   * Puts what has been copied into the graphs and the other indexes; ends early, and returns false,
    * when told to stop.
    */
   public boolean link(BooleanSupplier stop) {
@@ -315,6 +336,12 @@ public final class ShardCompaction implements AutoCloseable {
     }
     // Otherwise the first read of the new state would have to index all its rows.
     while (copier.indexTenants()) {
+      if (stop.getAsBoolean()) {
+        return false;
+      }
+    }
+    to.fields().adopt(from.fields());
+    while (to.fields().buildSome()) {
       if (stop.getAsBoolean()) {
         return false;
       }

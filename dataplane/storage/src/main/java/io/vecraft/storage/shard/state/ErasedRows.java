@@ -4,7 +4,6 @@ import io.vecraft.common.Deadline;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.Erase;
 import io.vecraft.proto.journal.PendingErasure;
-import io.vecraft.storage.shard.format.RowKind;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -84,10 +83,7 @@ public final class ErasedRows {
       return known;
     }
     var covered = new RoaringBitmap();
-    candidates(erase, end)
-        .filter(row -> row < end && rows.kind(row).effective())
-        .filter(row -> rows.kind(row) != RowKind.DELETED && !rows.isOutcomeOnly(row))
-        .forEach(covered::add);
+    candidates(erase, end).filter(row -> row < end && rows.isVersion(row)).forEach(covered::add);
     return new Found(covered, end);
   }
 

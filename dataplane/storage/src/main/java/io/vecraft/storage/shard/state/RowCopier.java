@@ -4,6 +4,9 @@ import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.shard.format.Compacted;
 import io.vecraft.storage.shard.format.RowKind;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Appends rows of one state to another that has no readers yet. Besides the replay, this is the
@@ -15,6 +18,10 @@ public final class RowCopier {
   private final ShardState from;
   private final ShardState to;
   private final long horizon;
+
+  /** The rows of the original that were copied; each has made one row. */
+  private final RoaringBitmap oldRows = new RoaringBitmap();
+
   private long oldContext = -1;
   private long newContext;
   private long noContext = -1;
@@ -37,6 +44,7 @@ public final class RowCopier {
 
   /** Copies a row with its metadata and vectors. */
   public void copyRow(int row) {
+    oldRows.add(row);
     VersionTable rows = from.rows();
     RowKind kind = rows.kind(row);
     PayloadLog.Version version = from.payloads().version(rows.payload(row));
@@ -76,6 +84,7 @@ public final class RowCopier {
 
   /** Copies only the id and the outcome of a row. */
   public void copyOutcome(int row) {
+    oldRows.add(row);
     VersionTable rows = from.rows();
     if (noContext < 0) {
       noContext = to.payloads().appendContext("", "");
@@ -116,6 +125,28 @@ public final class RowCopier {
       oldContext = context;
     }
     return newContext;
+  }
+
+  /**
+   * Gives the vectors so far the links that they have in the original. None may be linked yet.
+   *
+   * @return false if it was stopped
+   */
+  public boolean copyGraphs(BooleanSupplier stop) {
+    int[] rows = oldRows.toArray();
+    assert rows.length == to.size() : rows.length + " rows have made " + to.size();
+    boolean done = to.vectors().inherit(from.vectors(), row -> rows[row], stop);
+    for (VectorColumn column : to.named().columns()) {
+      Optional<ShardVectors> original =
+          from.named()
+              .find(column.name())
+              .filter(theirs -> theirs.shape().equals(column.shape()))
+              .flatMap(VectorColumn::graph);
+      if (done && original.isPresent()) {
+        done = column.graph().orElseThrow().inherit(original.get(), row -> rows[row], stop);
+      }
+    }
+    return done;
   }
 
   /** Indexes some rows by tenant if the original does so; false if none was left. */

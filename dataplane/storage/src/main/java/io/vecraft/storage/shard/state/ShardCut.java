@@ -1,6 +1,5 @@
 package io.vecraft.storage.shard.state;
 
-import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.storage.read.ShardId;
@@ -38,7 +37,7 @@ public final class ShardCut {
     this.vectors = state.vectors().size();
     this.named = state.named().cut();
     this.ids = state.ids().cut();
-    this.metadata = state.metadata().map(MetadataIndex::cut);
+    this.metadata = state.fields().declared().map(MetadataIndex::cut);
     this.appliedStamp = state.appliedStamp();
     this.compacted = state.compacted();
   }
@@ -118,15 +117,14 @@ public final class ShardCut {
               contents.vectors());
       opened.add(vectors);
       VectorColumns named = VectorColumns.open(shape, rows, directory, contents, opened);
-      MetadataSchema schema = contents.indexed() ? shape.schema() : MetadataSchema.EMPTY;
       Optional<MetadataIndex> metadata = Optional.empty();
       if (contents.indexed()) {
         metadata =
-            Optional.of(MetadataIndex.open(directory, contents.of(ShardContents.METADATA), schema));
+            Optional.of(
+                MetadataIndex.open(directory, contents.of(ShardContents.METADATA), shape.schema()));
       }
-      ShardMemory memory = new ShardMemory(rows, payloads, ids, vectors, named, metadata);
-      ShardState state =
-          new ShardState(id, memory, shape.with(schema), stamp, contents.compacted());
+      ShardMemory memory = new ShardMemory(rows, payloads, ids, vectors, named);
+      ShardState state = new ShardState(id, memory, metadata, shape, stamp, contents.compacted());
       state.define(shape);
       TextPart.stored(directory, contents)
           .ifPresent(stored -> state.text().restore(stored, TextPart.hasPlaces(contents)));

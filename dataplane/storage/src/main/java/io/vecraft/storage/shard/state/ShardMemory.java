@@ -1,22 +1,10 @@
 package io.vecraft.storage.shard.state;
 
-import io.vecraft.index.filter.MetadataSchema;
-import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.storage.shard.format.ShardShape;
-import java.util.Optional;
 
-/**
- * All memory of a shard.
- *
- * @param metadata as it was at the beginning; empty while no field is declared
- */
+/** The memory of a shard that has to be freed. */
 record ShardMemory(
-    VersionTable rows,
-    PayloadLog payloads,
-    IdTable ids,
-    ShardVectors vectors,
-    VectorColumns named,
-    Optional<MetadataIndex> metadata)
+    VersionTable rows, PayloadLog payloads, IdTable ids, ShardVectors vectors, VectorColumns named)
     implements AutoCloseable {
 
   static ShardMemory create(ShardShape shape) {
@@ -26,13 +14,7 @@ record ShardMemory(
     vectors.define(shape);
     var named = new VectorColumns(rows);
     named.define(shape);
-    return new ShardMemory(
-        rows, payloads, IdTable.create(rows, payloads), vectors, named, metadata(shape.schema()));
-  }
-
-  /** An index if there is something to index. */
-  static Optional<MetadataIndex> metadata(MetadataSchema schema) {
-    return schema.fields().isEmpty() ? Optional.empty() : Optional.of(MetadataIndex.create(schema));
+    return new ShardMemory(rows, payloads, IdTable.create(rows, payloads), vectors, named);
   }
 
   long offHeapBytes() {
@@ -40,8 +22,7 @@ record ShardMemory(
         + payloads.offHeapBytes()
         + ids.offHeapBytes()
         + vectors.offHeapBytes()
-        + named.offHeapBytes()
-        + metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
+        + named.offHeapBytes();
   }
 
   @Override

@@ -4,6 +4,8 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.memory.Releasable;
+import io.vecraft.index.metadata.FieldIndexes;
+import io.vecraft.index.metadata.IndexedRows;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.index.metadata.MetadataJson;
@@ -71,8 +73,7 @@ public final class ShardState implements AutoCloseable {
   private final ErasedRows erased;
   private volatile ShardShape shape;
   private final IdOrder.All orders;
-  private volatile Optional<MetadataIndex> metadata;
-  private volatile MetadataSchema schema;
+  private final FieldIndexes fields;
   private volatile long appliedStamp;
   private volatile Compacted compacted;
   private volatile Optional<SiblingRecords> siblings = Optional.empty();
@@ -85,24 +86,47 @@ public final class ShardState implements AutoCloseable {
 
   /** A state over memory that is empty or was mapped from a checkpoint. */
   ShardState(
-      ShardId id, ShardMemory memory, ShardShape shape, long appliedStamp, Compacted compacted) {
+      ShardId id,
+      ShardMemory memory,
+      Optional<MetadataIndex> metadata,
+      ShardShape shape,
+      long appliedStamp,
+      Compacted compacted) {
     this.id = id;
     this.memory = memory;
     this.rows = memory.rows();
     this.payloads = memory.payloads();
     this.ids = memory.ids();
     this.vectors = memory.vectors();
-    this.metadata = memory.metadata();
+    this.fields = new FieldIndexes(new Versions(rows, payloads), shape.schema(), metadata);
     this.named = memory.named();
     this.tenants = new TenantIndex(rows, payloads);
     this.erased = new ErasedRows(this, rows);
     this.text = new ShardText(id, rows, payloads);
     text.define(shape.textFields());
     this.shape = shape;
-    this.schema = shape.schema();
     this.appliedStamp = appliedStamp;
     this.compacted = compacted;
     this.orders = IdOrder.all(rows, payloads);
+  }
+
+  private record Versions(VersionTable rows, PayloadLog payloads) implements IndexedRows {
+    @Override
+    public int size() {
+      return rows.size();
+    }
+
+    @Override
+    public Optional<byte[]> metadata(int row) {
+      return rows.isVersion(row)
+          ? Optional.of(payloads.metadata(rows.payload(row)))
+          : Optional.empty();
+    }
+
+    @Override
+    public long bytes() {
+      return payloads.size();
+    }
   }
 
   /** An empty shard. */
@@ -112,7 +136,7 @@ public final class ShardState implements AutoCloseable {
 
   /** An empty shard of which the log has left out something. */
   public static ShardState create(ShardId id, ShardShape shape, Compacted leftOut) {
-    return new ShardState(id, ShardMemory.create(shape), shape, 0, leftOut);
+    return new ShardState(id, ShardMemory.create(shape), Optional.empty(), shape, 0, leftOut);
   }
 
   public ShardId id() {
@@ -169,7 +193,7 @@ public final class ShardState implements AutoCloseable {
     vectors.define(shape);
     named.define(shape);
     text.define(shape.textFields());
-    define(shape.schema(), shape.indexes());
+    fields.declare(shape.schema());
     this.shape = shape;
   }
 
@@ -182,29 +206,6 @@ public final class ShardState implements AutoCloseable {
     if (!stored.isEmpty() || definition.getVectorDroppedAfter() != 0) {
       named.defineNames(stored, definition.getVectorDroppedAfter(), shape);
     }
-  }
-
-  private void define(MetadataSchema newSchema, MetadataSchema indexes) {
-    if (!newSchema.equals(schema)) {
-      metadata.ifPresent(index -> index.declare(newSchema));
-      metadata = metadata.filter(_ -> !newSchema.fields().isEmpty());
-    }
-    // Also with the same fields: a checkpoint may be older than an index.
-    if (metadata.filter(m -> m.covers(indexes)).isEmpty()) {
-      metadata = indexAll(newSchema);
-    }
-    schema = newSchema;
-  }
-
-  private Optional<MetadataIndex> indexAll(MetadataSchema newSchema) {
-    Optional<MetadataIndex> made = ShardMemory.metadata(newSchema);
-    for (int row = 0; made.isPresent() && row < rows.size(); row++) {
-      RowKind kind = rows.kind(row);
-      if (kind.effective() && kind != RowKind.DELETED && !rows.isOutcomeOnly(row)) {
-        index(made.get(), row, payloads.metadata(rows.payload(row)));
-      }
-    }
-    return made;
   }
 
   /**
@@ -408,14 +409,8 @@ public final class ShardState implements AutoCloseable {
 
   /** Indexes the metadata of a row that was appended from outside, if there is an index. */
   void index(int row, byte[] json) {
-    if (metadata.isPresent()) {
-      index(metadata.get(), row, json);
-    }
-  }
-
-  private void index(MetadataIndex into, int row, byte[] json) {
     try {
-      into.add(row, json);
+      fields.add(row, json);
     } catch (MetadataException | IllegalArgumentException e) {
       // The gateway validates; a record that slipped through is found by scans alone.
       LOG.warn("{}: metadata at {} is not indexed: {}", id, recordStamp, e.getMessage());
@@ -534,14 +529,14 @@ public final class ShardState implements AutoCloseable {
     return tenantBytes;
   }
 
-  /** The index of declared fields; empty while none is declared. */
-  public Optional<MetadataIndex> metadata() {
-    return metadata;
+  /** The indexes of the metadata. */
+  public FieldIndexes fields() {
+    return fields;
   }
 
   /** The declared fields. */
   public MetadataSchema schema() {
-    return schema;
+    return fields.schema();
   }
 
   /** What it is defined as now. */
@@ -561,7 +556,7 @@ public final class ShardState implements AutoCloseable {
 
   /** Whether there is an index of declared metadata fields. */
   public boolean indexed() {
-    return metadata.isPresent();
+    return fields.declared().isPresent();
   }
 
   /** About the bytes that an operation takes: its payload and vectors. */
@@ -613,10 +608,9 @@ public final class ShardState implements AutoCloseable {
 
   /** The memory that is needed besides {@link #bytesOf} the graphs; mapped files count. */
   public long bytesWithoutVectors() {
-    long fields = metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
     return (long) rows.size() * ROW_BYTES
         + named.bytes()
-        + fields
+        + fields.offHeapBytes()
         + tenants.bytes()
         + text.offHeapBytes();
   }
@@ -645,7 +639,7 @@ public final class ShardState implements AutoCloseable {
 
   /** Memory outside the Java heap. */
   public long offHeapBytes() {
-    return memory.offHeapBytes() + tenants.bytes() + text.offHeapBytes();
+    return memory.offHeapBytes() + fields.offHeapBytes() + tenants.bytes() + text.offHeapBytes();
   }
 
   /** Frees the memory. No read may be in progress. */

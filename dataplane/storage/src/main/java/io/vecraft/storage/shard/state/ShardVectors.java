@@ -16,6 +16,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -70,6 +71,7 @@ public final class ShardVectors implements AutoCloseable {
     this.ordinals = ordinals;
     this.newest = newest;
     this.index = index;
+    index.ifPresent(this::nameCurrent);
     this.backlog = index.map(VectorIndex::unlinked).orElseGet(() -> new int[0]);
     this.next = new AtomicInteger(index.map(VectorIndex::size).orElse(0));
   }
@@ -227,7 +229,38 @@ public final class ShardVectors implements AutoCloseable {
   }
 
   private synchronized void createIndex() {
-    index = Optional.of(VectorIndex.create(config));
+    VectorIndex made = VectorIndex.create(config);
+    nameCurrent(made);
+    index = Optional.of(made);
+  }
+
+  private void nameCurrent(VectorIndex of) {
+    of.current(ordinal -> visibleRow(ordinal, VersionTable.CURRENT - 1) != NONE);
+  }
+
+  /**
+   * Takes over the graph of the vectors that these are a copy of, as {@link VectorIndex#inherit}.
+   *
+   * @param oldRows the row there of each row here
+   */
+  boolean inherit(ShardVectors original, IntUnaryOperator oldRows, BooleanSupplier stop) {
+    if (index.isEmpty() || original.index.isEmpty()) {
+      return true;
+    }
+    int[] origins = new int[size()];
+    Arrays.fill(origins, NONE);
+    for (int row = 0; row < rows.size(); row++) {
+      int first = rows.isVersion(row) ? ordinal(row) : NONE;
+      if (first != NONE) {
+        int old = original.ordinal(oldRows.applyAsInt(row));
+        for (int i = count(row) - 1; i >= 0; i--) {
+          origins[vector(first, i)] = original.vector(old, i);
+          assert Arrays.equals(read(vector(first, i)), original.read(original.vector(old, i)))
+              : "row " + row + " has another vector than its original";
+        }
+      }
+    }
+    return index.get().inherit(original.index.get(), ordinal -> origins[ordinal], stop);
   }
 
   /** Whether a vector is bit by bit what {@code bytes} say; no vector equals no bytes. */
@@ -336,6 +369,17 @@ public final class ShardVectors implements AutoCloseable {
   public int visibleAtMost(long stamp) {
     int end = rows.firstAbove(stamp);
     return end == 0 ? 0 : Math.min(size(), ordinals.vectorsAtMost(end - 1));
+  }
+
+  /** About which part of the stored vectors is visible at {@code stamp}. */
+  public double visibleShare(long stamp) {
+    int end = rows.firstAbove(stamp);
+    return end == 0 ? 0 : Math.min(1, ordinals.live(end - 1) * perRecord() / Math.max(1, size()));
+  }
+
+  /** Whether searches have lately walked the graph, and scanned what waits for it. */
+  public boolean isSearched() {
+    return index.filter(VectorIndex::isSearched).isPresent();
   }
 
   /** Vectors stored. */

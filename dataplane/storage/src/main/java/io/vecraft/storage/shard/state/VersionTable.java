@@ -47,6 +47,7 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
 
   private final RowStore rows;
   private final RowStore ends;
+  private final VisibleVersions visible = new VisibleVersions(this);
   private volatile int size;
 
   /** Versions that an erasure covers. It is replaced, never changed. */
@@ -195,6 +196,19 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
     }
     RowKind kind = kind(row);
     return kind.effective() && kind != RowKind.DELETED;
+  }
+
+  /** Whether the row has the contents of a record. */
+  boolean isVersion(int row) {
+    RowKind kind = kind(row);
+    return kind.effective() && kind != RowKind.DELETED && !isOutcomeOnly(row);
+  }
+
+  /** All rows that are {@link #visible} at a timestamp. Not to be changed. */
+  public RoaringBitmap at(long stamp) {
+    RoaringBitmap existing = visible.below(firstAbove(stamp));
+    RoaringBitmap erased = hidden;
+    return erased.isEmpty() ? existing : RoaringBitmap.andNot(existing, erased);
   }
 
   /** Hides versions from the reads of every timestamp. One call at a time. */

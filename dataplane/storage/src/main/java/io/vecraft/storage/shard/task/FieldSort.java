@@ -78,8 +78,7 @@ final class FieldSort {
   }
 
   SortedIds run() {
-    Optional<FieldColumn> column =
-        state.metadata().flatMap(index -> index.column(fields.getFirst(), schema));
+    Optional<FieldColumn> column = state.fields().column(fields.getFirst(), schema);
     if (column.isPresent()) {
       throughIndex(column.get());
     } else {
@@ -97,7 +96,8 @@ final class FieldSort {
 
   private void throughIndex(FieldColumn column) {
     boolean descending = keys.getFirst().getDescending();
-    RoaringBitmap rows = column.leading(matches.possible(), matches::accepts, descending, limit);
+    RoaringBitmap rows =
+        column.leading(matches.possible(), matches::accepts, descending, limit, Optional.empty());
     RoaringBitmap withoutValue = rows.clone();
     RoaringBitmap unread =
         column.visit(

@@ -56,7 +56,7 @@ final class FieldTasks {
 
   long count(CountTask task) {
     MatchingRows matches = matches(task.getMatches());
-    return task.getAny() ? matches.countUpTo(1) : matches.all().getLongCardinality();
+    return task.getAny() ? matches.countUpTo(1) : matches.count();
   }
 
   FacetCounts facet(FacetTask task) {
@@ -68,14 +68,14 @@ final class FieldTasks {
   private void report(FieldPath field, MatchingRows matches, ObjLongConsumer<Value> counter) {
     MetadataSchema schema = state.schema();
     RoaringBitmap unread = matches.all();
-    Optional<FieldColumn> column = state.metadata().flatMap(index -> index.column(field, schema));
+    Optional<FieldColumn> column = state.fields().column(field, schema);
     if (column.isPresent()) {
-      FieldColumn.Visitor visitor =
-          (value, rows, count) -> {
+      ObjLongConsumer<Value> stepping =
+          (value, count) -> {
             matches.step();
             counter.accept(value, count);
           };
-      unread = column.get().visit(unread, false, visitor);
+      unread = column.get().count(unread, stepping);
     }
     var reader = new Values(List.of(field), schema);
     unread.forEach((int row) -> {

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The tasks of a query that read the text index, at one stamp. Used by one thread. */
@@ -236,15 +235,8 @@ final class TextTasks {
 
   private Optional<RoaringBitmap> fewRows(Narrowing filter) {
     // The rows of a tenant always lead, so that no row of a neighbour counts as visited.
-    if (tenant.isEmpty() && filter.possibleCount(end) > end / SELECTIVE) {
-      return Optional.empty();
-    }
-    var few = new RoaringBitmap();
-    for (PeekableIntIterator possible = filter.possible(); possible.hasNext(); ) {
-      few.add(possible.next());
-    }
-    few.add((long) Math.min(filter.bound(), end), (long) end);
-    return Optional.of(few);
+    return Optional.of(filter.possible())
+        .filter(few -> tenant.isPresent() || few.getLongCardinality() <= end / SELECTIVE);
   }
 
   private final class Visible implements TextSearch.Records {
@@ -260,7 +252,7 @@ final class TextTasks {
     public boolean accepts(int row) {
       asked++;
       // A row with terms below the bound is a version that has begun, so only its end is read.
-      return (noneEnded || rows.end(row) > asOf) && (filter.isEmpty() || filter.get().matches(row));
+      return filter.isPresent() ? filter.get().matches(row) : noneEnded || rows.end(row) > asOf;
     }
 
     @Override

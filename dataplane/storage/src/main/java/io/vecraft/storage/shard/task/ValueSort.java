@@ -21,8 +21,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Finds the first pairs of a record and one of its numbers or times, holding no more than it
- * returns. It sees every value: in the index of a declared field, or else in the records. Used
- * once, by one thread.
+ * returns. The index of a declared field names the few rows that can have them. Used once, by one
+ * thread.
  */
 final class ValueSort {
   private final ShardState state;
@@ -65,8 +65,13 @@ final class ValueSort {
 
   SortedIds run() {
     MetadataSchema schema = state.schema();
-    RoaringBitmap unread = matches.all();
-    Optional<FieldColumn> column = state.metadata().flatMap(index -> index.column(field, schema));
+    Optional<FieldColumn> column = state.fields().column(field, schema);
+    RoaringBitmap unread =
+        column
+            .filter(keys -> keys.hasNumbers(wholeNumbers))
+            .map(keys ->
+                keys.leading(matches.possible(), matches::accepts, descending, limit, start))
+            .orElseGet(matches::all);
     if (column.isPresent()) {
       unread = column.get().visit(unread, descending, this::offer);
     }

@@ -92,7 +92,7 @@ class MemoryUseTest {
       long heap = heap();
       double heapBytes = (double) (heap - heapAtHalf) / (RECORDS - half);
       long limit = formula(RECORDS, payload, quantization.equals("lvq8"));
-      long metadata = shard.metadata().orElseThrow().offHeapBytes();
+      long metadata = shard.fields().offHeapBytes();
       System.out.printf(
           "%d records of %d dimensions, %s: heap %.1f bytes a record; outside the heap %d bytes"
               + " reserved, of them %d for declared fields; the formula says %d (%.0f bytes a"

@@ -42,8 +42,8 @@ class NarrowingTest {
     try (FieldShard shard = new FieldShard(declared ? Map.of("tag", "keyword") : Map.of())) {
       IntStream.range(0, 500).forEach(n -> shard.upsert("r" + n, "{\"tag\":\"x\",\"u\":1}", false));
       Filter filter = FilterParser.fromJson("{\"u\":1,\"$ids\":[\"r7\",\"r400\",\"none\"]}");
-      var narrowing = new Narrowing(shard.state(), filter, shard.now(), LATE);
-      assertThat(narrowing.possibleBelow(500).toArray()).containsExactly(7, 400);
+      var narrowing = new Narrowing(shard.state(), Optional.empty(), filter, shard.now(), LATE);
+      assertThat(narrowing.possible().toArray()).containsExactly(7, 400);
     }
   }
 
@@ -55,10 +55,11 @@ class NarrowingTest {
         String body = n / 10 == 12 ? "a red shoe" : "a hat";
         shard.upsert("r" + n, "{\"tag\":\"v%d\",\"body\":\"%s\"}".formatted(n, body), false);
       }
-      var narrowing = new Narrowing(shard.state(), FilterParser.fromJson(json), shard.now(), LATE);
+      var narrowing =
+          new Narrowing(
+              shard.state(), Optional.empty(), FilterParser.fromJson(json), shard.now(), LATE);
       assertThat(narrowing.exact()).isTrue();
-      assertThat(narrowing.possibleBelow(100).toArray())
-          .isEqualTo(IntStream.range(20, 30).toArray());
+      assertThat(narrowing.possible().toArray()).isEqualTo(IntStream.range(20, 30).toArray());
     }
   }
 }

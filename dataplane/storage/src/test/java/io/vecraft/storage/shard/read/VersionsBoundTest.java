@@ -11,6 +11,7 @@ import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.format.ShardShape;
 import io.vecraft.storage.shard.state.ShardState;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -34,12 +35,32 @@ class VersionsBoundTest {
         for (long safePoint = 0; safePoint <= operations; safePoint++) {
           int bound = Math.toIntExact(new ShardReads(shard).versionsBound(safePoint));
           for (int id = 0; id < IDS; id++) {
-            assertThat(new ShardReads(shard).versions("r" + id, safePoint, Integer.MAX_VALUE))
+            assertThat(new ShardReads(shard).hasVersions("r" + id, safePoint, bound))
                 .as("seed %d, record %d above %d", seed, id, safePoint)
-                .isLessThan(bound);
+                .isFalse();
           }
         }
       }
+    }
+  }
+
+  @Test
+  void rememberedCountsChangeNoVerdict() {
+    Random random = new Random(Long.getLong("vecraft.seed", 1));
+    ShardShape shape = ShardShape.of(CollectionDefinition.newBuilder().setDimension(1).build());
+    try (ShardState shard = ShardState.create(new ShardId(1, 0), shape)) {
+      var reads = new ShardReads(shard);
+      var verdicts = new HashSet<Boolean>();
+      long safePoint = 0;
+      for (int stamp = 1; stamp <= 3_000; stamp++) {
+        String id = "r" + random.nextInt(IDS);
+        shard.apply(record(stamp, upsert(id)), List.of(0), new int[0]);
+        safePoint = Math.max(safePoint, stamp - 100L - random.nextInt(2_000));
+        boolean verdict = new ShardReads(shard).hasVersions(id, safePoint, 40);
+        assertThat(reads.hasVersions(id, safePoint, 40)).as("at %d", stamp).isEqualTo(verdict);
+        verdicts.add(verdict);
+      }
+      assertThat(verdicts).hasSize(2);
     }
   }
 

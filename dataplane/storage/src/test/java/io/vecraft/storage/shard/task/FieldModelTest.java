@@ -27,6 +27,7 @@ import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.task.FieldModel.Stored;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,12 +40,15 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * After random writes, the counts, scrolls, facets, orders and values of a shard are those of
- * {@link FieldModel}: at present and in the past, before and after a compaction.
+ * {@link FieldModel}: at present and in the past, before and after a compaction or a restart, and
+ * with any indexes.
  */
 class FieldModelTest {
   private static final int SCALE = Integer.getInteger("vecraft.scale", 1);
@@ -77,6 +81,8 @@ class FieldModelTest {
 
   private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
+
+  @TempDir Path directory;
 
   @ParameterizedTest
   @EnumSource
@@ -122,6 +128,10 @@ class FieldModelTest {
           shard.compact(then);
         }
         for (int query = 0; query < queries; query++) {
+          // That also makes room for further automatic indexes.
+          if (query % 6 == 5) {
+            shard.restart(directory);
+          }
           check(new Read(shard, then, model, fields), past);
           check(new Read(shard, shard.now(), model, fields), List.copyOf(records.values()));
         }
@@ -136,7 +146,10 @@ class FieldModelTest {
       shard.index(Map.of("i", "integer"), "body");
     } else if (write == writes - 100) {
       shard.index(SCHEMA, "body");
-      assertThat(shard.state().metadata().orElseThrow().covers(MetadataSchema.of(SCHEMA))).isTrue();
+    } else if (write == writes - 50) {
+      shard.buildIndexes(Integer.MAX_VALUE);
+      assertThat(shard.state().fields().declared().orElseThrow().covers(MetadataSchema.of(SCHEMA)))
+          .isTrue();
     }
   }
 
@@ -150,6 +163,15 @@ class FieldModelTest {
     ShardState state = read.shard.state();
     Filter filter = TypedFilter.of(FilterParser.fromJson(text), state.schema()::type).filter();
     String where = "seed %d at %d: %s".formatted(seed, read.asOf, text);
+
+    // Indexes of declared fields and automatic ones are missing, half built or whole.
+    state
+        .fields()
+        .plan(filter, state.schema(), _ -> Optional.empty(), new RoaringBitmap())
+        .parsed()
+        .accept(Integer.MAX_VALUE);
+    read.shard.buildIndexes(
+        read.fields.any(List.of(0, 1, 2, Integer.MAX_VALUE, Integer.MAX_VALUE)));
 
     assertThat(new ShardReads(state).count(Optional.of(filter), read.asOf))
         .as(where)

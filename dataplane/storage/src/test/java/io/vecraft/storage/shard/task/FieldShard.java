@@ -19,7 +19,11 @@ import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.shard.format.ShardShape;
 import io.vecraft.storage.shard.rewrite.Horizon;
 import io.vecraft.storage.shard.rewrite.ShardCompaction;
+import io.vecraft.storage.shard.state.ShardCut;
 import io.vecraft.storage.shard.state.ShardState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -105,6 +109,19 @@ public final class FieldShard implements AutoCloseable {
   private void apply(Operation.Builder operation) {
     Record record = Record.newBuilder().setStamp(now() + 1).addOperations(operation).build();
     state.apply(record, List.of(0), new int[0]);
+  }
+
+  void buildIndexes(int turns) {
+    for (int turn = 0; turn < turns && state.fields().buildSome(); turn++) {
+      // The test stands in for the node's threads.
+    }
+  }
+
+  void restart(Path directory) throws IOException {
+    Path folder = Files.createTempDirectory(directory, "checkpoint");
+    try (ShardState old = state) {
+      state = ShardCut.open(old.id(), old.shape(), folder, old.cut().write(folder, 1), now());
+    }
   }
 
   void compact(long horizon) {

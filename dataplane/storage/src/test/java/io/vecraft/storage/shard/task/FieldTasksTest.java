@@ -149,11 +149,15 @@ class FieldTasksTest {
       int[] asked = {0};
       shard
           .state()
-          .metadata()
-          .orElseThrow()
+          .fields()
           .column(FieldPath.parse("price"), shard.state().schema())
           .orElseThrow()
-          .leading(RoaringBitmap.bitmapOfRange(0, 8_200), row -> ++asked[0] > 0, true, 10);
+          .leading(
+              RoaringBitmap.bitmapOfRange(0, 8_200),
+              row -> ++asked[0] > 0,
+              true,
+              10,
+              Optional.empty());
       assertThat(asked[0]).isLessThan(100);
     }
   }

@@ -1,0 +1,52 @@
+package io.vecraft.index.metadata;
+
+import io.vecraft.index.filter.MetadataSchema;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** An index that follows the rows in short turns, and answers meanwhile. One thread advances it. */
+final class IndexBuild {
+  private static final int TURN_ROWS = 1_024;
+  private static final int TURN_BYTES = 1 << 20;
+
+  private final IndexedRows rows;
+  private final MetadataIndex index;
+  private final UnaryOperator<byte[]> indexed;
+  private volatile int next;
+
+  /**
+   * @param indexed gives what is indexed of a record's metadata
+   */
+  IndexBuild(IndexedRows rows, MetadataSchema schema, UnaryOperator<byte[]> indexed) {
+    this.rows = rows;
+    this.index = MetadataIndex.create(schema);
+    this.indexed = indexed;
+  }
+
+  MetadataIndex index() {
+    return index;
+  }
+
+  int backlog() {
+    return Math.max(0, rows.size() - next);
+  }
+
+  /** Returns whether any row waited. */
+  boolean advance() {
+    int first = next;
+    int end = (int) Math.min(rows.size(), (long) first + TURN_ROWS);
+    int row = first;
+    for (long bytes = 0; row < end && bytes < TURN_BYTES; next = ++row) {
+      Optional<byte[]> metadata = rows.metadata(row);
+      if (metadata.isPresent()) {
+        bytes += metadata.get().length;
+        try {
+          index.add(row, indexed.apply(metadata.get()));
+        } catch (MetadataException | IllegalArgumentException _) {
+          // The gateway refuses what is not JSON, and no filter could read it either.
+        }
+      }
+    }
+    return row > first;
+  }
+}

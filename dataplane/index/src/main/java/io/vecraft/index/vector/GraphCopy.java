@@ -1,0 +1,227 @@
+package io.vecraft.index.vector;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * Gives an index without links the graph of another one that has most of its vectors, and repairs
+ * it where nodes are missing (after Singh et al., "FreshDiskANN", 2021). Each pass takes all
+ * vectors in turn.
+ *
+ * <p>Invariants: nothing is copied that was computed from a vector which the new index lacks, and
+ * in the end level 0 leads from the entry to every node.
+ *
+ * <p>One thread uses it, while no other uses the new index. The old one may be linked meanwhile.
+ */
+final class GraphCopy {
+  private static final int NONE = Graph.NO_NODE;
+
+  /** Around so few remaining nodes, a repair costs as much as a new graph. */
+  private static final double KEPT_MIN = 0.4;
+
+  /** A node is linked anew if it has lost all but one in so many links. */
+  private static final int FEW_LINKS_LEFT = 3;
+
+  /** The parts of an index. */
+  record Parts(Graph graph, FloatEncoding exact, Copies copies, int size) {}
+
+  private final Parts from;
+  private final Parts to;
+  private final Graph graph;
+  private final boolean doubtful;
+
+  /** The old node of each vector, and the vector that stands for each old node. */
+  private final int[] oldNodes;
+
+  private final int[] heirs;
+  private final BitSet lostLinks = new BitSet();
+  private final BitSet lostLinksBack = new BitSet();
+  private final BitSet uncoded = new BitSet();
+  private final BitSet reached = new BitSet();
+  private final int[] links;
+  private final int[] further;
+  private final int[] candidates;
+  private final float[] scores;
+  private int[] waiting = new int[16];
+  private int nodes;
+
+  /**
+   * @param origins the old ordinal of each vector, or -1
+   * @param doubtful whether the old graph has not been reviewed yet
+   */
+  GraphCopy(Parts from, Parts to, IntUnaryOperator origins, boolean doubtful) {
+    this.from = from;
+    this.to = to;
+    this.graph = to.graph;
+    this.doubtful = doubtful;
+    this.oldNodes = new int[to.size];
+    this.heirs = new int[from.size];
+    this.links = new int[graph.width(0)];
+    this.further = new int[links.length];
+    this.candidates = new int[links.length * links.length];
+    this.scores = new float[candidates.length];
+    Arrays.fill(heirs, NONE);
+    Arrays.setAll(oldNodes, ordinal -> nodeOf(origins.applyAsInt(ordinal)));
+  }
+
+  /** A copy that is only equal by its codes, or by its direction, has other edge codes. */
+  private int nodeOf(int old) {
+    if (old < 0 || old >= from.size || !from.graph.isLinked(old)) {
+      return NONE;
+    }
+    if (from.graph.isNode(old)) {
+      return old;
+    }
+    int node = from.copies.nodeOf(old);
+    return node < from.size && from.exact.isIdentical(node, old) ? node : NONE;
+  }
+
+  boolean isWorthwhile() {
+    var kept = new BitSet();
+    Arrays.stream(oldNodes).filter(old -> old != NONE).forEach(kept::set);
+    int all = 0;
+    for (int old = 0; old < from.size; old++) {
+      all += from.graph.isNode(old) ? 1 : 0;
+    }
+    return all > 0 && kept.cardinality() >= KEPT_MIN * all;
+  }
+
+  /** The vectors that have become nodes. */
+  int nodes() {
+    return nodes;
+  }
+
+  /** The first pass. */
+  void claim(Scratch scratch, int ordinal) {
+    int old = oldNodes[ordinal];
+    if (old != NONE
+        && heirs[old] == NONE
+        && to.copies.nodeFor(ordinal, scratch.access.encoding()) == ordinal) {
+      graph.linked(ordinal);
+      heirs[old] = ordinal;
+      nodes++;
+      scratch.access.noteLength(scratch, ordinal);
+    }
+  }
+
+  private int heir(int old) {
+    return old < heirs.length ? heirs[old] : NONE;
+  }
+
+  /** The second pass, over the nodes. */
+  void copy(Scratch scratch, GraphAccess original, int node) {
+    int old = oldNodes[node];
+    int count;
+    int selected;
+    synchronized (from.graph.lock(old)) {
+      count = from.graph.links(0, old, links);
+      selected = from.graph.selected(0, old);
+      uncoded.set(node, !scratch.access.copyCodes(original, old, node, this::heir));
+    }
+    int kept = 0;
+    int keptSelected = 0;
+    for (int i = 0; i < count; i++) {
+      int link = heir(links[i]);
+      if (link != NONE) {
+        links[kept++] = link;
+        keptSelected += i < selected ? 1 : 0;
+      }
+    }
+    graph.links(0, node, links, keptSelected);
+    for (int i = keptSelected; i < kept; i++) {
+      graph.append(0, node, i, links[i]);
+    }
+    lostLinks.set(node, kept < count);
+  }
+
+  /** The further passes over the nodes. The levels of a node depend on its ordinal. */
+  List<ObjIntConsumer<Scratch>> repairs() {
+    return List.of(
+        (scratch, node) -> scratch.access.walk().linkAbove(scratch, node, to.size),
+        this::replaceLinks,
+        this::relink,
+        this::review,
+        this::reach);
+  }
+
+  /** The candidates for the place of a lost neighbour are that one's neighbours. */
+  private void replaceLinks(Scratch scratch, int node) {
+    if (lostLinks.get(node)) {
+      scratch.newWalk(to.size);
+      scratch.see(node);
+      int kept = graph.links(0, node, links);
+      for (int i = 0; i < kept; i++) {
+        scratch.see(links[i]);
+      }
+      int before = from.graph.links(0, oldNodes[node], links);
+      int count = 0;
+      for (int i = 0; i < before; i++) {
+        for (int j = heir(links[i]) == NONE ? from.graph.links(0, links[i], further) : 0;
+            j > 0;
+            j--) {
+          int candidate = heir(further[j - 1]);
+          if (candidate != NONE && scratch.see(candidate) == 1) {
+            candidates[count++] = candidate;
+            lostLinksBack.set(candidate);
+          }
+        }
+      }
+      scratch.compareWith(node);
+      scratch.scorer.score(candidates, 0, count, scores);
+      long[] sorted = new long[count];
+      Arrays.setAll(sorted, i -> Scores.pack(scores[i], candidates[i], 0));
+      Arrays.sort(sorted);
+      scratch.access.walk().addLinks(scratch, node, sorted, before);
+      lostLinks.set(node, FEW_LINKS_LEFT * kept < before);
+    }
+    if (uncoded.get(node)) {
+      scratch.access.encode(scratch, node, to.size);
+    }
+    // The old index may have been between a link and its code.
+    scratch.edgeWriter.ifPresent(writer -> writer.addLinks(node, scratch.links));
+  }
+
+  private void relink(Scratch scratch, int node) {
+    if (lostLinks.get(node)) {
+      scratch.access.walk().relink(scratch, node, to.size);
+    }
+  }
+
+  private void review(Scratch scratch, int node) {
+    GraphWalk walk = scratch.access.walk();
+    if (doubtful
+        || lostLinks.get(node)
+        || (lostLinksBack.get(node) && walk.hasFewLinksBack(scratch, node))) {
+      walk.review(scratch, node, to.size);
+    }
+  }
+
+  /** Nodes that link to each other may together have lost the last link to them. */
+  private void reach(Scratch scratch, int node) {
+    spreadFrom(graph.entry());
+    if (!reached.get(node)) {
+      scratch.access.walk().leadTo(scratch, node, to.size);
+      spreadFrom(node);
+    }
+  }
+
+  private void spreadFrom(int start) {
+    int count = 0;
+    if (!reached.get(start)) {
+      reached.set(start);
+      waiting[count++] = start;
+    }
+    while (count > 0) {
+      for (int i = graph.links(0, waiting[--count], links) - 1; i >= 0; i--) {
+        if (!reached.get(links[i])) {
+          reached.set(links[i]);
+          waiting = count == waiting.length ? Arrays.copyOf(waiting, 2 * count) : waiting;
+          waiting[count++] = links[i];
+        }
+      }
+    }
+  }
+}

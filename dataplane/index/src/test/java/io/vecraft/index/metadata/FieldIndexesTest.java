@@ -1,0 +1,160 @@
+package io.vecraft.index.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.FilterParser;
+import io.vecraft.index.filter.GeoArea;
+import io.vecraft.index.filter.GeoPoint;
+import io.vecraft.index.filter.MetadataSchema;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
+
+class FieldIndexesTest implements IndexedRows {
+  private static final int ROWS = 3_000;
+
+  private final Random random = new Random(Long.getLong("vecraft.seed", 1));
+  private final List<byte[]> rows = new CopyOnWriteArrayList<>();
+  private final AtomicLong reads = new AtomicLong();
+  private final FieldIndexes indexes =
+      new FieldIndexes(this, MetadataSchema.EMPTY, Optional.empty());
+  private long bytes = Long.MAX_VALUE;
+
+  @Override
+  public int size() {
+    return rows.size();
+  }
+
+  @Override
+  public Optional<byte[]> metadata(int row) {
+    reads.incrementAndGet();
+    return Optional.of(rows.get(row));
+  }
+
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  private void write(IntFunction<String> metadata) {
+    for (int i = 0; i < ROWS; i++) {
+      rows.add(metadata.apply(rows.size()).getBytes(StandardCharsets.UTF_8));
+      indexes.add(rows.size() - 1, rows.getLast());
+    }
+  }
+
+  private Candidates plan(Filter filter) {
+    RoaringBitmap all = RoaringBitmap.bitmapOfRange(0, rows.size());
+    return indexes.plan(filter, indexes.schema(), _ -> Optional.empty(), all);
+  }
+
+  private Candidates plan(String sql) {
+    return plan(FilterParser.fromSql(sql));
+  }
+
+  private void build() {
+    while (indexes.buildSome()) {
+      // Each turn is short.
+    }
+  }
+
+  @Test
+  void aLaterFieldIsIndexedBesideTheWriter() {
+    IntFunction<String> metadata = row -> "{\"a\":%d,\"b\":%<d}".formatted(row % 100);
+    write(metadata);
+    for (Map<String, String> schema :
+        List.of(Map.of("a", "integer"), Map.of("a", "integer", "b", "integer"))) {
+      long before = reads.get();
+      indexes.declare(MetadataSchema.of(schema));
+      assertThat(reads).as("rows that the writer has read").hasValue(before);
+      var builder = CompletableFuture.runAsync(this::build);
+      write(metadata);
+      builder.join();
+      for (String field : schema.keySet()) {
+        Candidates found = plan(field + " = 7");
+        assertThat(found.exact()).isTrue();
+        assertThat(found.possible().getCardinality()).isEqualTo(rows.size() / 100);
+      }
+    }
+  }
+
+  @Test
+  void aFieldIsIndexedOnceItsScansHaveCostAsMuch() {
+    write(row -> "{\"a\":%d}".formatted(row));
+    plan("a = 7").parsed().accept(ROWS);
+    assertThat(indexes.buildSome()).isFalse();
+
+    plan("a > 9").parsed().accept(ROWS);
+    assertThat(indexes.buildSome()).isTrue();
+    assertThat(plan("a = 7").possible().getCardinality()).isEqualTo(1 + ROWS - 1_024);
+    build();
+    assertThat(plan("a = 7").certain().toArray()).containsExactly(7);
+    assertThat(plan("a = 7").exact()).isTrue();
+  }
+
+  @Test
+  void automaticIndexesAreBoundedInNumberAndMemory() {
+    write(row -> "{\"text\":\"%0200d\"}".formatted(row));
+    bytes = 100L * ROWS;
+    plan("text = 'x'").parsed().accept(2 * ROWS);
+    build();
+    assertThat(plan("text = 'x'").exact()).isFalse();
+    plan("text = 'x'").parsed().accept(10 * ROWS);
+    assertThat(indexes.buildSome()).as("it is not tried again soon").isFalse();
+
+    IntStream.range(0, 50).forEach(n -> plan("f" + n + " = 1").parsed().accept(2 * ROWS));
+    build();
+    assertThat(IntStream.range(0, 50).filter(n -> plan("f" + n + " = 1").exact()))
+        .hasSize(AutomaticIndexes.COUNT_MAX);
+  }
+
+  /** Near the poles, the date line and each other. */
+  private GeoPoint place() {
+    return new GeoPoint(coordinate(90), coordinate(180));
+  }
+
+  private double coordinate(int max) {
+    int kind = random.nextInt(4);
+    double inside =
+        kind == 0 ? 0 : kind == 1 ? Math.pow(10, random.nextDouble(-6, 1)) : random.nextDouble(max);
+    return (max - inside) * (random.nextBoolean() ? 1 : -1);
+  }
+
+  @Test
+  void theIndexOfPlacesMissesNone() {
+    List<GeoPoint> places = IntStream.range(0, ROWS).mapToObj(_ -> place()).toList();
+    write(row ->
+        "{\"at\":{\"lat\":%s,\"lon\":%s}}".formatted(places.get(row).lat(), places.get(row).lon()));
+    FieldPath at = FieldPath.parse("at");
+    var small = new Filter.Geo(at, new GeoArea.Circle(new GeoPoint(10, 10), 500_000));
+    plan(small).parsed().accept(2 * ROWS);
+    build();
+    assertThat(plan(small).possible().getCardinality()).isLessThan(10);
+
+    for (int round = 0; round < 300; round++) {
+      GeoPoint a = places.get(random.nextInt(ROWS));
+      GeoPoint b = places.get(random.nextInt(ROWS));
+      // Some places lie exactly on the border.
+      GeoArea area =
+          random.nextBoolean()
+              ? new GeoArea.Circle(a, a.metersTo(b) / (round % 3 == 0 ? 100 : 1))
+              : a.lat() <= b.lat() ? new GeoArea.Box(a, b) : new GeoArea.Box(b, a);
+      RoaringBitmap possible = plan(new Filter.Geo(at, area)).possible();
+      assertThat(
+              IntStream.range(0, ROWS).filter(row -> !possible.contains(row)).mapToObj(places::get))
+          .as("left out of %s", area)
+          .noneMatch(area.compile());
+    }
+  }
+}
