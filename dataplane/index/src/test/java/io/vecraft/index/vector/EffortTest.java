@@ -36,10 +36,10 @@ class EffortTest {
     var config = new VectorIndexConfig(20, Metric.L2, 4, 16, Quantization.NONE, 2 * COUNT);
     float[][] queries = TestVectors.gaussian(random, QUERIES, 20);
     try (VectorIndex index = filled(config, TestVectors.gaussian(random, COUNT, 20))) {
-      // The current ones lie on a line far from those, where no walk misses any.
+      // The current ones have three dimensions, in which a walk misses nothing.
       for (int i = 0; i < COUNT / 3; i++) {
-        float[] vector = new float[20];
-        vector[0] = 100 + i + random.nextFloat();
+        float[] vector = Arrays.copyOf(TestVectors.gaussian(random, 3), 20);
+        vector[0] += 100;
         index.append(vector);
       }
       index.current(ordinal -> ordinal >= COUNT);
