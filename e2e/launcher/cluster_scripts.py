@@ -46,3 +46,18 @@ def test_the_topologies_are_compared_with_a_single_server(program):
     assert min(row["recall"] for row in report["systems"]) > 0.9
     single, compact = (row["cpu ms"] for row in report["requests"] if row["request"] == "write")
     assert report["ratios"][0]["write"] == pytest.approx(compact / single, rel=0.01)
+
+
+def test_filters_and_changing_data_are_measured_with_their_recall(program):
+    np.save(program.directory / "rows.npy", np.random.default_rng(1).normal(size=(1600, 16)))
+    options = ["--quick", "--only=vecraft", "--embeddings=rows.npy", "--json=report.json"]
+    subprocess.run(
+        [LAUNCHER, "bench", "live", *options, "--work=work"],
+        cwd=program.directory,
+        env=program.environment(),
+        check=True,
+    )
+
+    rows = json.loads((program.directory / "report.json").read_text())["live"]
+    assert len(rows) == 19
+    assert min(row["vecraft recall"] for row in rows if row["vecraft recall"] != "") > 0.9

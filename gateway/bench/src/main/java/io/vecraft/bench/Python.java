@@ -17,7 +17,12 @@ public final class Python {
   /** The scripts import or run these. */
   private static final List<String> MODULES =
       List.of(
-          "harness.py", "databases.py", "relevance_run.py", "short_script.py", "folder_script.py");
+          "harness.py",
+          "databases.py",
+          "live_databases.py",
+          "relevance_run.py",
+          "short_script.py",
+          "folder_script.py");
 
   private final Harness harness;
   private final Path directory;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.vector.OrdinalFilter;
+import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.EmbeddingColumn;
@@ -22,6 +24,7 @@ import io.vecraft.storage.shard.read.ShardReads;
 import io.vecraft.storage.shard.rewrite.Horizon;
 import io.vecraft.storage.shard.rewrite.ShardCompaction;
 import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -131,6 +134,28 @@ class PassageSearchTest {
       assertThat(compaction.to().mainGraph().size()).isEqualTo(1_000);
       assertThat(new ShardReads(compaction.to()).checksum(stamp))
           .isEqualTo(new ShardReads(state).checksum(stamp));
+    }
+  }
+
+  @Test
+  void aCompactionKeepsTheGraphOfThePassagesThatStay() {
+    for (int i = 0; i < 400; i++) {
+      write("r" + i, IntStream.of(1 + i, 1_000 + i, 2_000 + i));
+    }
+    for (int i = 0; i < 400; i += 4) {
+      write("r" + i, IntStream.of(2_000 + i, 3_000 + i, 1 + i));
+    }
+    assertNearest(stamp, "r0", "r1");
+    try (var compaction = new ShardCompaction(state, new Horizon(stamp, stamp), _ -> {})) {
+      compaction.copy(() -> false);
+      ShardVectors graph = compaction.to().mainGraph();
+      assertThat(graph.linked()).isEqualTo(1_200).isEqualTo(graph.size());
+      VectorIndex index = graph.index().orElseThrow();
+      for (int i = 0; i < graph.size(); i++) {
+        assertThat(
+                index.search(graph.read(i), 1, VectorIndex.EF_AUTO, OrdinalFilter.ALL).ordinals())
+            .containsExactly(i);
+      }
     }
   }
 

@@ -45,7 +45,8 @@ import picocli.CommandLine.Option;
       BenchTyposCommand.class,
       BenchAccessCommand.class,
       BenchQdrantCommand.class,
-      BenchClusterCommand.class
+      BenchClusterCommand.class,
+      BenchLiveCommand.class
     })
 public final class BenchCommand implements Callable<Integer> {
   /** The measurements, in the order in which they run. */
