@@ -55,7 +55,7 @@ record IndexView(List<MetadataSegment> segments, Tail tail, int tailCount) {
   FieldColumn column(FieldPath field, FieldType type) {
     var all = new ArrayList<>(segments);
     if (tailCount > 0) {
-      all.add(tail.seal(tailCount, field::equals));
+      all.add(tail.keys(tailCount, field));
     }
     return new FieldColumn(all, field, type);
   }

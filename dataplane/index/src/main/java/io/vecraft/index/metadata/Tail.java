@@ -13,8 +13,10 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -38,6 +40,7 @@ final class Tail {
   private final List<FieldType> types;
   private final Column[] columns;
   private final FieldWalker walker;
+  private final Map<FieldPath, MetadataSegment> sorted = new ConcurrentHashMap<>();
   private final int[] rows = new int[ROWS_MAX];
 
   /** Row that the tail begins above or at. */
@@ -228,8 +231,17 @@ final class Tail {
     return seal(count, _ -> true);
   }
 
-  /** The same with only some fields. */
-  MetadataSegment seal(int count, Predicate<FieldPath> fields) {
+  /** The same with one field. Reads between two writes share it. */
+  MetadataSegment keys(int count, FieldPath field) {
+    MetadataSegment known = sorted.get(field);
+    if (known == null || known.lastRow() != rows[count - 1]) {
+      known = seal(count, field::equals);
+      sorted.put(field, known);
+    }
+    return known;
+  }
+
+  private MetadataSegment seal(int count, Predicate<FieldPath> fields) {
     SegmentBuilder builder = new SegmentBuilder(rows[0], rows[count - 1]);
     added(count, builder.added());
     for (int slot = 0; slot < columns.length; slot++) {
