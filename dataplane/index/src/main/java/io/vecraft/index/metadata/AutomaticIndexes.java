@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Indexes that no definition names. One is built once filters have parsed so many records for lack
- * of it that this has cost as much as building it. They are in no file, and together never take
- * more memory than the records.
+ * of it that this has cost as much as building it. They are in no file, and their segments together
+ * take no more memory than the records.
  *
  * <p>One thread at a time advances them; all else is thread-safe.
  */

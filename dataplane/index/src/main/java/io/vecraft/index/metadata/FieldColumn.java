@@ -63,7 +63,7 @@ public final class FieldColumn {
         });
   }
 
-  /** As {@link #visit}, but it only tells how many rows have a value. */
+  /** As {@link #visit}, but it only reports how many rows have a value. */
   public RoaringBitmap count(RoaringBitmap rows, ObjLongConsumer<Value> counter) {
     return walk(
         rows,

@@ -11,8 +11,8 @@ import java.util.function.ObjIntConsumer;
  * it where nodes are missing (after Singh et al., "FreshDiskANN", 2021). Each pass takes all
  * vectors in turn.
  *
- * <p>Invariants: nothing is copied that was computed from a vector which the new index lacks, and
- * in the end level 0 leads from the entry to every node.
+ * <p>Invariants: no code is copied of a vector that the new index lacks, and in the end level 0
+ * leads from the entry to every node.
  *
  * <p>One thread uses it, while no other uses the new index. The old one may be linked meanwhile.
  */
@@ -22,7 +22,7 @@ final class GraphCopy {
   /** Around so few remaining nodes, a repair costs as much as a new graph. */
   private static final double KEPT_MIN = 0.4;
 
-  /** A node is linked anew if it has lost all but one in so many links. */
+  /** A node is linked again if it has lost all but one in so many links. */
   private static final int FEW_LINKS_LEFT = 3;
 
   /** The parts of an index. */

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tells whether a record has too many versions, without walking them all for each write. The safe
+ * Finds whether a record has too many versions, without walking them all for each write. The safe
  * point never falls, so an earlier count and the versions since then are an upper bound. Safe for
  * concurrent use.
  */

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
  * read of it has ended.
  *
  * <p>Answers at stamps from the horizon on do not change: rows keep their stamps, and the count of
- * operations goes on from those removed. A graph is copied and repaired around the vectors that are
- * gone, or built anew if most are. While it runs the shard takes its memory twice, except for what
+ * operations continues from those removed. A graph is copied and repaired around the vectors that
+ * are gone, or rebuilt if most are. While it runs the shard takes its memory twice, except for what
  * its layout leaves to files: that is stored as it is copied.
  *
  * <p>A {@linkplain #ofChild child} of a split is made in the same way, of a part of the records. A
