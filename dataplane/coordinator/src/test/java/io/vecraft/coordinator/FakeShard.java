@@ -317,6 +317,16 @@ public final class FakeShard implements ShardReader {
   @Override
   public synchronized ShardStats stats() {
     return new ShardStats(
-        at(frontier).size(), versions.size(), 0, frontier, 0, 1_000, 100, damage, "fast", "lvq8");
+        at(frontier).size(),
+        versions.size(),
+        0,
+        frontier,
+        0,
+        1_000,
+        100,
+        damage,
+        "fast",
+        "lvq8",
+        List.of());
   }
 }

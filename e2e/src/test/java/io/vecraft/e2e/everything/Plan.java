@@ -1,6 +1,7 @@
 package io.vecraft.e2e.everything;
 
 import io.vecraft.e2e.everything.feature.Aliases;
+import io.vecraft.e2e.everything.feature.AutomaticIndexes;
 import io.vecraft.e2e.everything.feature.Batches;
 import io.vecraft.e2e.everything.feature.Boosts;
 import io.vecraft.e2e.everything.feature.Checksums;
@@ -20,6 +21,7 @@ import io.vecraft.e2e.everything.feature.Highlights;
 import io.vecraft.e2e.everything.feature.Histories;
 import io.vecraft.e2e.everything.feature.HybridSearches;
 import io.vecraft.e2e.everything.feature.Indexes;
+import io.vecraft.e2e.everything.feature.LargeRecords;
 import io.vecraft.e2e.everything.feature.LateVectors;
 import io.vecraft.e2e.everything.feature.ModelChanges;
 import io.vecraft.e2e.everything.feature.MultiVectors;
@@ -114,7 +116,9 @@ record Plan(
         new Facets(),
         new Checksums(),
         new ModelChanges(),
-        new LateVectors());
+        new LateVectors(),
+        new AutomaticIndexes(),
+        new LargeRecords());
   }
 
   /** Every kind of maintenance that these features and this server have. */

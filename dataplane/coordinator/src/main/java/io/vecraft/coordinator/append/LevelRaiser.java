@@ -17,6 +17,7 @@ import io.vecraft.proto.journal.AppendBatchResponse;
 import io.vecraft.proto.journal.AppendOrBuilder;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
+import io.vecraft.storage.read.ShardReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,7 @@ public final class LevelRaiser implements LevelGate {
   private final Map<Integer, Integer> confirmed = new ConcurrentHashMap<>();
 
   private volatile Deadline defaultsPause = Deadline.afterMillis(0);
+  private volatile Deadline sharingPause = Deadline.afterMillis(0);
 
   public LevelRaiser(ClusterAccess cluster, NodeLevels nodes) {
     this.cluster = cluster;
@@ -68,6 +70,7 @@ public final class LevelRaiser implements LevelGate {
 
   @Override
   public Append admit(int partition, Append append, Deadline deadline) {
+    raiseForSharing(append, deadline);
     Need wanted = highest(append);
     if (isInForce(partition, wanted.level())) {
       return append;
@@ -102,6 +105,23 @@ public final class LevelRaiser implements LevelGate {
   private static boolean hasLargePatch(Append append) {
     return append.getOperationsList().stream()
         .anyMatch(operation -> operation.getPatch().getMetadata().size() > SMALL_PATCH_BYTES);
+  }
+
+  /** Likewise, only patches that waste memory raise the level at which versions share it. */
+  private void raiseForSharing(Append append, Deadline deadline) {
+    if (append.getOperationsList().stream().anyMatch(Operation::hasPatch)
+        && !isInForce(Partitions.SYSTEM, FeatureLevels.SHARED_METADATA)
+        && sharingPause.passed()
+        && ShardIds.served(cluster, append.getOperationsList()).stream()
+            .filter(Operation::hasPatch)
+            .map(ShardIds::of)
+            .distinct()
+            .flatMap(shard -> cluster.replicas().of(shard).stream())
+            .anyMatch(ShardReader::wantsToShareMetadata)) {
+      sharingPause = Deadline.afterMillis(DEFAULTS_PAUSE_MS);
+      var caller = new Caller(append.getPrincipal(), append.getTraceId(), deadline);
+      raiseForDefault(caller, FeatureLevels.SHARED_METADATA);
+    }
   }
 
   private void raiseForDefault(Caller caller, int level) {

@@ -123,6 +123,7 @@ final class CollectionDescriber {
         stats.usedBytes(),
         reader.isCompacting(),
         stats.layout(),
-        stats.quantization());
+        stats.quantization(),
+        stats.automaticIndexes());
   }
 }

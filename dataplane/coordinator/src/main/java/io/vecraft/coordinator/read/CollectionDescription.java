@@ -41,6 +41,7 @@ public record CollectionDescription(
    * @param compacting whether it is being compacted
    * @param layout that its index has now; empty from a process of an earlier release
    * @param quantization that its index has now; empty from a process of an earlier release
+   * @param automaticIndexes the fields that it has indexed by itself
    */
   public record ReplicaDescription(
       String node,
@@ -54,7 +55,8 @@ public record CollectionDescription(
       long usedBytes,
       boolean compacting,
       String layout,
-      String quantization) {}
+      String quantization,
+      List<String> automaticIndexes) {}
 
   /** The records that wait for the vectors of their texts. */
   public StandbyProgress pending() {

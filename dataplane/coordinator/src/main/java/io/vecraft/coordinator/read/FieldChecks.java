@@ -1,9 +1,11 @@
 package io.vecraft.coordinator.read;
 
+import com.google.common.collect.Lists;
 import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.MissingFields;
 import io.vecraft.coordinator.NamedField;
+import io.vecraft.coordinator.SlowFields;
 import io.vecraft.index.filter.Filter;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +22,8 @@ final class FieldChecks {
   CheckedFilter checked(ReadPlan plan, Optional<Filter> filter, ReadOptions options) {
     CheckedFilter own = CheckedFilter.of(filter, plan.collection());
     List<Warning> warnings = add(own.warnings(), own.undeclared(), plan, options);
-    return new CheckedFilter(RoleFilter.of(plan, options).and(own.filter()), warnings, List.of());
+    return new CheckedFilter(
+        RoleFilter.of(plan, options).and(own.filter()), warnings, own.undeclared());
   }
 
   /**
@@ -44,6 +47,17 @@ final class FieldChecks {
             plan.asOf(),
             options.deadline());
     return Stream.concat(warnings.stream(), more.stream()).toList();
+  }
+
+  /** The warnings of a read that has run, and one for each field that has made it slow. */
+  List<Warning> addSlow(
+      List<Warning> warnings, List<NamedField> fields, ReadPlan plan, ReadOptions options) {
+    // A caller who reads only some records learns nothing of the filters of others.
+    if (fields.isEmpty() || plan.tenant().isPresent() || scope(plan, options).role().isPresent()) {
+      return warnings;
+    }
+    return SlowFields.add(
+        warnings, fields, Lists.transform(plan.targets(), ReadPlan.Target::reader));
   }
 
   /** Whether {@link #add} would not block. */

@@ -154,7 +154,10 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
         count,
         ConsistencyInfo.of(
             plan, request.options(), parts.indexVersion(), parts.parts().size(), false),
-        plan.warningsAnd(checked.warnings()),
+        plan.warningsAnd(
+            planner
+                .fields()
+                .addSlow(checked.warnings(), checked.undeclared(), plan, request.options())),
         request.deleteTimes()
             ? DeleteTimes.of(plan, checked, reads, request.options())
             : List.of());

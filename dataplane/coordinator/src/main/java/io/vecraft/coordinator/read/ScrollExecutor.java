@@ -199,7 +199,10 @@ final class ScrollExecutor implements AutoCloseable {
         ServedRecords.of(records, plan.collection().getDefinition()),
         cursor,
         ConsistencyInfo.of(plan, request.options(), indexVersion, shards, false),
-        plan.warningsAnd(checked.warnings()));
+        plan.warningsAnd(
+            planner
+                .fields()
+                .addSlow(checked.warnings(), checked.undeclared(), plan, request.options())));
   }
 
   /** Unpins the stamps of open scrolls. */

@@ -144,7 +144,8 @@ final class TreeReads {
     for (long operations : found.applied()) {
       indexVersion += operations;
     }
-    List<Warning> warnings = found.result().warnings();
+    List<Warning> warnings =
+        planner.fields().addSlow(found.result().warnings(), fields, plan, options);
     return new QueryAnswer(
         RoleFilter.of(plan, options).shown(found.result().pages()),
         ConsistencyInfo.of(plan, options, indexVersion, answered, found.cached()),

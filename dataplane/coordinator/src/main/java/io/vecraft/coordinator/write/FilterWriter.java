@@ -12,6 +12,7 @@ import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.MissingFields;
+import io.vecraft.coordinator.SlowFields;
 import io.vecraft.coordinator.append.Appender;
 import io.vecraft.coordinator.append.Appender.Outcome;
 import io.vecraft.coordinator.append.BacklogLimit;
@@ -217,7 +218,14 @@ final class FilterWriter {
           }
         }
       }
-      return Optional.of(count(asOf, warnings));
+      // A tenant learns nothing of the filters of others.
+      List<ShardReader> replicas =
+          shards.stream()
+              .filter(_ -> context.tenant().isEmpty())
+              .map(shard -> new ShardId(collection.getId(), shard.getShard()))
+              .flatMap(id -> cluster.replicas().of(id).stream())
+              .toList();
+      return Optional.of(count(asOf, SlowFields.add(warnings, checked.undeclared(), replicas)));
     }
 
     /** For all matches together, because a refusal between chunks would leave a partial patch. */

@@ -3,10 +3,13 @@ package io.vecraft.index.metadata;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 
 /**
  * Indexes that no definition names. One is built once filters have parsed so many records for lack
@@ -26,6 +29,9 @@ final class AutomaticIndexes {
 
   /** An index that did not fit is tried again after so many times its cost. */
   private static final int RETRY_FACTOR = 100;
+
+  /** A request that parses so many rows is slow enough for a warning. */
+  static final int SLOW_ROWS_MIN = 10_000;
 
   private static final int WANTED_MAX = 256;
 
@@ -51,6 +57,9 @@ final class AutomaticIndexes {
   /** The rows that were parsed for lack of each index. Guarded by this. */
   private final Map<IndexKey, Long> wanted = new HashMap<>();
 
+  /** Those that a slow request has lacked, until they are built. */
+  private final Set<IndexKey> slow = ConcurrentHashMap.newKeySet();
+
   AutomaticIndexes(IndexedRows rows) {
     this.rows = rows;
   }
@@ -63,14 +72,23 @@ final class AutomaticIndexes {
         });
   }
 
-  /** Notes that a filter has parsed so many rows, for lack of these indexes. */
-  synchronized void parsed(Set<IndexKey> lacking, int count) {
+  /** Takes the numbers of rows that one request parses for lack of these indexes. */
+  IntConsumer parsedFor(Set<IndexKey> lacking) {
+    var total = new AtomicLong();
+    return count -> parsed(lacking, count, total.addAndGet(count) >= SLOW_ROWS_MIN);
+  }
+
+  private synchronized void parsed(Set<IndexKey> lacking, int count, boolean isSlow) {
     if (rows.size() < ROWS_MIN) {
       return;
     }
     for (IndexKey key : lacking) {
       if (wanted.size() >= WANTED_MAX && !wanted.containsKey(key)) {
         wanted.clear();
+        slow.clear();
+      }
+      if (isSlow && !entries.containsKey(key) && slow.size() < WANTED_MAX) {
+        slow.add(key);
       }
       long sum = wanted.merge(key, (long) Math.ceilDiv(count, lacking.size()), Long::sum);
       if (sum >= (long) BUILD_COST * rows.size()) {
@@ -105,6 +123,20 @@ final class AutomaticIndexes {
 
   void remove(IndexKey key) {
     entries.remove(key);
+    slow.remove(key);
+  }
+
+  /** The fields that have an index, or are getting one. */
+  List<String> fields() {
+    return names(entries.keySet());
+  }
+
+  List<String> slowFields() {
+    return slow.isEmpty() ? List.of() : names(slow);
+  }
+
+  private static List<String> names(Set<IndexKey> keys) {
+    return keys.stream().map(key -> key.path().toString()).distinct().sorted().toList();
   }
 
   /** The most rows that an index lacks. */
@@ -119,8 +151,11 @@ final class AutomaticIndexes {
   /** Gives each index a turn; returns whether any row waited. */
   boolean advance() {
     boolean worked = false;
-    for (Entry entry : entries.values()) {
-      worked |= entry.build.advance();
+    for (Map.Entry<IndexKey, Entry> entry : entries.entrySet()) {
+      worked |= entry.getValue().build.advance();
+      if (entry.getValue().build.backlog() < ROWS_MIN) {
+        slow.remove(entry.getKey());
+      }
     }
     if (worked && entries.values().stream().mapToLong(Entry::bytes).sum() > rows.bytes()) {
       removeLargest();

@@ -4,6 +4,7 @@ import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.MetadataSchema;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -142,8 +143,17 @@ public final class FieldIndexes {
           return found;
         };
     FilterPlan plan = new FilterPlanner(declarations, indexes, known).plan(filter);
-    return Candidates.of(
-        plan, among, lacking.isEmpty() ? _ -> {} : count -> automatic.parsed(lacking, count));
+    return Candidates.of(plan, among, lacking.isEmpty() ? _ -> {} : automatic.parsedFor(lacking));
+  }
+
+  /** The fields that have an automatic index, or are getting one. */
+  public List<String> automaticFields() {
+    return automatic.fields();
+  }
+
+  /** The fields that have no index yet, and for which one request has parsed many records. */
+  public List<String> slowFields() {
+    return automatic.slowFields();
   }
 
   /** The keys of a field; empty unless it is declared. */

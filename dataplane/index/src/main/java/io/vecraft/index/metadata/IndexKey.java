@@ -10,6 +10,8 @@ import java.util.Map;
 
 /** What a condition needs of an index. */
 sealed interface IndexKey {
+  FieldPath path();
+
   /** The fields of an index that has only this. */
   MetadataSchema schema();
 

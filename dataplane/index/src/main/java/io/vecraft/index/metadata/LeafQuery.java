@@ -65,27 +65,23 @@ record LeafQuery(
   }
 
   /** Terms from {@code from} to {@code to}, either included or not; without an end, unlimited. */
-  record TermRange(byte[] from, boolean fromIncluded, Optional<byte[]> to, boolean toIncluded) {
-    static TermRange exactly(byte[] term) {
+  record TermRange(Term from, boolean fromIncluded, Optional<Term> to, boolean toIncluded) {
+    static TermRange exactly(Term term) {
       return new TermRange(term, true, Optional.of(term), true);
     }
 
-    boolean contains(byte[] term) {
-      return !isAbove(term) && !isBelow(term);
-    }
-
     /** Whether the whole range is above the term. */
-    boolean isAbove(byte[] term) {
-      int sign = Arrays.compareUnsigned(term, from);
+    boolean isAbove(Term term) {
+      int sign = term.compareTo(from);
       return sign < 0 || (sign == 0 && !fromIncluded);
     }
 
     /** Whether the whole range is below the term. */
-    boolean isBelow(byte[] term) {
+    boolean isBelow(Term term) {
       if (to.isEmpty()) {
         return false;
       }
-      int sign = Arrays.compareUnsigned(term, to.get());
+      int sign = term.compareTo(to.get());
       return sign > 0 || (sign == 0 && !toIncluded);
     }
   }
@@ -113,7 +109,7 @@ record LeafQuery(
     byte[] to = Arrays.copyOf(from, from.length + 1);
     // UTF-8 never has this byte.
     to[from.length] = (byte) 0xFF;
-    var range = new TermRange(from, true, Optional.of(to), false);
+    var range = new TermRange(new Term(from), true, Optional.of(new Term(to)), false);
     return new LeafQuery(
         field, FieldType.KEYWORD, Kind.TERMS, List.of(), List.of(), List.of(range));
   }
@@ -145,9 +141,7 @@ record LeafQuery(
         kind,
         builder.ranges.stream().sorted(Comparator.comparingLong(Range::from)).distinct().toList(),
         edges(builder.edges),
-        builder.terms.stream()
-            .sorted(Comparator.comparing(TermRange::from, Arrays::compareUnsigned))
-            .toList());
+        builder.terms.stream().sorted(Comparator.comparing(TermRange::from)).toList());
   }
 
   /** Of several operands with one key, the weakest statement stands. */
@@ -181,14 +175,14 @@ record LeafQuery(
     void keyword(Value operand) {
       switch (operand) {
         case Value.Text(String text) -> {
-          byte[] term = text.getBytes(StandardCharsets.UTF_8);
+          var term = new Term(text.getBytes(StandardCharsets.UTF_8));
           terms.add(
               switch (operator) {
                 case EQ -> TermRange.exactly(term);
                 case GT -> new TermRange(term, false, Optional.empty(), false);
                 case GTE -> new TermRange(term, true, Optional.empty(), false);
-                case LT -> new TermRange(new byte[0], true, Optional.of(term), false);
-                case LTE -> new TermRange(new byte[0], true, Optional.of(term), true);
+                case LT -> new TermRange(new Term(new byte[0]), true, Optional.of(term), false);
+                case LTE -> new TermRange(new Term(new byte[0]), true, Optional.of(term), true);
               });
         }
         // A text may be a time.

@@ -233,7 +233,7 @@ final class MetadataSegment {
     /** The order of a key here and one of the same field in another segment. */
     int compare(int key, Keys others, int other) {
       return field.type == FieldType.KEYWORD
-          ? compareTerm(field, key, others.term(other))
+          ? compareTerm(field, key, new Term(others.term(other)))
           : Long.compare(number(key), others.number(other));
     }
 
@@ -370,7 +370,7 @@ final class MetadataSegment {
    *
    * @param stride about how far it is
    */
-  private int termAbove(Field field, byte[] term, boolean strictly, int from, int stride) {
+  private int termAbove(Field field, Term term, boolean strictly, int from, int stride) {
     int least = strictly ? 1 : 0;
     int low = from;
     int high = from + stride - 1;
@@ -391,18 +391,24 @@ final class MetadataSegment {
     return low;
   }
 
-  /** Terms are short, so a loop is faster than the library's comparison. */
-  private int compareTerm(Field field, int key, byte[] term) {
+  private int compareTerm(Field field, int key, Term term) {
     int start = termStart(field, key);
     int length = data.get(INT, field.atKeys + 4L * key) - start;
     long at = field.atKeys + 4L * field.keys + start;
-    for (int i = 0; i < Math.min(length, term.length); i++) {
-      int sign = Byte.compareUnsigned(data.get(BYTE, at + i), term[i]);
+    // Other parts of the field follow the last term, so eight bytes can always be read.
+    long head = Long.reverseBytes(data.get(LONG, at));
+    head &= length < Long.BYTES ? ~(-1L >>> Byte.SIZE * length) : -1L;
+    if (head != term.head) {
+      return Long.compareUnsigned(head, term.head);
+    }
+    // Terms are short, so a loop is faster than the library's comparison.
+    for (int i = Long.BYTES; i < Math.min(length, term.bytes.length); i++) {
+      int sign = Byte.compareUnsigned(data.get(BYTE, at + i), term.bytes[i]);
       if (sign != 0) {
         return sign;
       }
     }
-    return length - term.length;
+    return length - term.bytes.length;
   }
 
   private byte[] term(Field field, int key) {

@@ -31,6 +31,7 @@ final class Tail {
   private static final int BYTES_MAX = 1 << 20;
 
   private static final int VALUE_BYTES = 32;
+  private static final int TERM_BYTES = 48;
 
   private static final byte PRESENT = 1;
   private static final byte IRREGULAR = 2;
@@ -143,7 +144,7 @@ final class Tail {
         }
         case NUMBERS -> numbers(query, column, i, row, certain, possible);
         case TERMS -> {
-          byte[][] terms = column.terms;
+          Term[] terms = column.terms;
           for (int e = column.from(i); e < column.ends[i]; e++) {
             if (contains(query.terms(), terms[e])) {
               Bits.set(certain, row);
@@ -209,7 +210,7 @@ final class Tail {
     return Optional.empty();
   }
 
-  private static boolean contains(List<LeafQuery.TermRange> ranges, byte[] term) {
+  private static boolean contains(List<LeafQuery.TermRange> ranges, Term term) {
     int low = 0;
     int high = ranges.size();
     while (low < high) {
@@ -273,16 +274,16 @@ final class Tail {
     for (int i = 0; i < count; i++) {
       Arrays.fill(rowOf, column.from(i), column.ends[i], (char) rows[i]);
     }
-    byte[][] terms = column.terms;
+    Term[] terms = column.terms;
     long[] numbers = column.numbers;
     Comparator<Integer> order =
         run.ofTerms()
-            ? (a, b) -> Arrays.compareUnsigned(terms[a], terms[b])
+            ? (a, b) -> terms[a].compareTo(terms[b])
             : (a, b) -> Long.compare(numbers[a], numbers[b]);
     // The sort is stable, so rows of one key stay in their order.
     for (int entry : IntStream.range(0, entries).boxed().sorted(order).mapToInt(e -> e).toArray()) {
       if (run.ofTerms()) {
-        run.add(terms[entry], rowOf[entry]);
+        run.add(terms[entry].bytes, rowOf[entry]);
       } else {
         run.add(numbers[entry], rowOf[entry]);
       }
@@ -295,14 +296,14 @@ final class Tail {
     final byte[] flags = new byte[ROWS_MAX];
     final int[] ends = new int[ROWS_MAX];
     volatile long[] numbers;
-    volatile byte[][] terms;
+    volatile Term[] terms;
     int size;
     long bytes;
 
     Column(boolean ofTerms) {
       this.ofTerms = ofTerms;
       this.numbers = new long[ofTerms ? 0 : 256];
-      this.terms = new byte[ofTerms ? 256 : 0][];
+      this.terms = new Term[ofTerms ? 256 : 0];
     }
 
     int from(int row) {
@@ -330,8 +331,8 @@ final class Tail {
       if (size == terms.length) {
         terms = Arrays.copyOf(terms, 2 * size);
       }
-      terms[size++] = term;
-      bytes += VALUE_BYTES + term.length;
+      terms[size++] = new Term(term);
+      bytes += TERM_BYTES + term.length;
     }
   }
 

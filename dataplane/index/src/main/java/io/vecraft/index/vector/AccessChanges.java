@@ -61,6 +61,20 @@ final class AccessChanges implements AutoCloseable {
     return access;
   }
 
+  /** Scratch space of the present access. */
+  Scratch borrow() {
+    while (true) {
+      GraphAccess present = access;
+      try {
+        return present.borrow();
+      } catch (IllegalStateException e) {
+        if (present == access) {
+          throw e;
+        }
+      }
+    }
+  }
+
   VectorIndexConfig wanted() {
     return wanted;
   }

@@ -147,4 +147,9 @@ final class Scratch {
   Marks marks() {
     return marks;
   }
+
+  /** Ends the use of what {@link AccessChanges#borrow} has lent. */
+  void giveBack() {
+    access.giveBack(this);
+  }
 }

@@ -3,7 +3,6 @@ package io.vecraft.index.vector;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.memory.StoredFile;
-import io.vecraft.index.vector.IndexHeader.CopiesKnown;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.VarHandle;
@@ -19,7 +18,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.IntStream;
 
 /**
  * Nearest-neighbour index: vectors outside the heap, found exactly by {@link #scan} or through a
@@ -47,25 +45,17 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   private final Graph graph;
   private final Copies copies;
   private final Object appendLock = new Object();
-  private final Object checkpointLock = new Object();
   private final AtomicInteger linked = new AtomicInteger();
   private final LongAdder searches = new LongAdder();
   private final AccessChanges changes;
   private final Upkeep upkeep;
+  private final IndexCheckpoints checkpoints;
 
   /** Vectors that exist; written under {@link #appendLock}, after their rows. */
   private volatile int size;
 
   /** All vectors below are linked. */
   private volatile int linkedBelow;
-
-  /** Vectors that were linked when the last checkpoint began. */
-  private volatile int storedLinked;
-
-  /** The shape that the last checkpoint has. */
-  private volatile VectorIndexConfig storedConfig;
-
-  private volatile Upkeep.State storedUpkeep;
 
   private volatile OrdinalFilter current = OrdinalFilter.ALL;
   private volatile long searchedNanos = System.nanoTime() - SEARCHED_NANOS;
@@ -83,9 +73,9 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     this.copies = copies;
     this.size = size;
     this.changes = new AccessChanges(exact, access, wasQuantized, appendLock, this::size);
-    this.storedConfig = access.config();
     this.upkeep = new Upkeep(graph, exact, copies, kept, size);
-    this.storedUpkeep = upkeep.state();
+    this.checkpoints =
+        new IndexCheckpoints(exact, graph, copies, changes, upkeep, linked::get, this::size);
   }
 
   /** An empty index. */
@@ -146,8 +136,8 @@ public final class VectorIndex implements Releasable, AutoCloseable {
       var opening =
           new VectorIndex(
               exact, graph, copies, access, count, header.wasQuantized(), header.upkeep());
-      opening.storedConfig = header.config();
       opening.countLinked();
+      opening.checkpoints.opened(header.config());
       if (graph.entry() == Graph.NO_NODE) {
         // The first nodes were linked between the choice of the entry and the cut of the states.
         graph.entry(graph.entryBelow(count));
@@ -196,7 +186,6 @@ public final class VectorIndex implements Releasable, AutoCloseable {
       missing++;
     }
     linked.set(size - missing);
-    storedLinked = size - missing;
     linkedBelow = first;
   }
 
@@ -227,24 +216,6 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     if (!config().equals(before)) {
       upkeep.walksChange();
     }
-  }
-
-  /** Scratch space of the present access. */
-  private Scratch borrow() {
-    while (true) {
-      GraphAccess present = changes.access();
-      try {
-        return present.borrow();
-      } catch (IllegalStateException e) {
-        if (present == changes.access()) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  private static void giveBack(Scratch scratch) {
-    scratch.access.giveBack(scratch);
   }
 
   /**
@@ -308,11 +279,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     }
     ObjIntConsumer<Scratch> copying =
         (scratch, node) -> {
-          Scratch theirs = original.borrow();
+          Scratch theirs = original.changes.borrow();
           try {
             copy.copy(scratch, theirs.access, node);
           } finally {
-            giveBack(theirs);
+            theirs.giveBack();
           }
         };
     boolean done = pass(OrdinalFilter.ALL, copy::claim, stop) && pass(graph::isNode, copying, stop);
@@ -333,11 +304,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
         return false;
       }
       if (which.accepts(ordinal)) {
-        Scratch scratch = borrow();
+        Scratch scratch = changes.borrow();
         try {
           step.accept(scratch, ordinal);
         } finally {
-          giveBack(scratch);
+          scratch.giveBack();
         }
       }
     }
@@ -351,7 +322,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
       return;
     }
     boolean done = false;
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     upkeep.linkBegins();
     try {
       int node = copies.nodeFor(ordinal, scratch.access.encoding());
@@ -369,7 +340,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
         graph.unlinked(ordinal);
       }
       upkeep.linkEnds();
-      giveBack(scratch);
+      scratch.giveBack();
     }
     // Either this thread sees a new layout, or the encoding of that layout sees the node.
     VarHandle.fullFence();
@@ -391,11 +362,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     if (!upkeep.isDue(linked.get()) || unencoded() > 0) {
       return false;
     }
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       return upkeep.next(scratch, linked.get(), size, current);
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -405,11 +376,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   }
 
   private void encode(int ordinal) {
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       scratch.access.encode(scratch, ordinal, size);
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -439,11 +410,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     if (changes.quantizeNext()) {
       return true;
     }
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       return scratch.access.encodeNext(scratch, size);
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -495,7 +466,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
 
   /** Vectors in the graph of the last checkpoint, at least. */
   public int storedLinkedCount() {
-    return storedLinked;
+    return checkpoints.storedLinked();
   }
 
   /** Whether a vector is in the graph. */
@@ -556,13 +527,13 @@ public final class VectorIndex implements Releasable, AutoCloseable {
       float[] query, int k, int needed, int ef, OrdinalFilter filter, WalkLimit limit) {
     check(query);
     checkK(k);
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       countSearch();
       return new IndexSearch(scratch, exact, copies, size, query, k, filter)
           .search(needed, ef, upkeep.effort(), limit, changes.wasQuantized());
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -570,13 +541,13 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   public Estimate estimate(float[] query, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
     check(query);
     checkK(k);
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       countSearch();
       return new IndexSearch(scratch, exact, copies, size, query, k, filter)
           .estimate(ef, upkeep.effort(), limit);
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -603,12 +574,12 @@ public final class VectorIndex implements Releasable, AutoCloseable {
       float[] query, int k, IntIterator ordinals, OrdinalFilter filter, boolean byCodes) {
     check(query);
     checkK(k);
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       return new IndexSearch(scratch, exact, copies, size, query, k, filter)
           .scan(ordinals, byCodes);
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -627,11 +598,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
    * @return whether no two are equal, so that the graph is as good as a new one
    */
   public boolean check(BooleanSupplier stop) {
-    Scratch scratch = borrow();
+    Scratch scratch = changes.borrow();
     try {
       return copies.check(size, stop);
     } finally {
-      giveBack(scratch);
+      scratch.giveBack();
     }
   }
 
@@ -665,19 +636,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
 
   @Override
   public List<StoredFile> storeReleasable(Path directory, long generation) throws IOException {
-    synchronized (checkpointLock) {
-      Scratch scratch = borrow();
-      try {
-        int count = size;
-        var files = new ArrayList<>(exact.storeReleasable(directory, generation, count));
-        if (scratch.access.encoding() instanceof CodeEncoding inUse) {
-          files.addAll(inUse.codes.storeReleasable(directory, generation, count));
-        }
-        return files;
-      } finally {
-        giveBack(scratch);
-      }
-    }
+    return checkpoints.storeReleasable(directory, generation);
   }
 
   /**
@@ -691,63 +650,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   public List<StoredFile> checkpoint(Path directory, long generation, int count)
       throws IOException {
     Objects.checkFromToIndex(0, count, size);
-    synchronized (checkpointLock) {
-      int linkedBefore = linked.get();
-      long linksBefore = upkeep.linksEnded();
-      Upkeep.State kept = upkeep.state();
-      // Before the graph: a code is dropped only after its link, so no stored link lacks one.
-      StoredCodes codes = checkpointCodes(directory, generation, count);
-      List<StoredFile> files = new ArrayList<>(codes.files());
-      int entry = graph.entryBelow(count);
-      int upperRows = graph.upperRows(count);
-      files.addAll(graph.checkpoint(directory, generation, count, upperRows));
-      // After the states of the graph: they say how its numbers are meant.
-      CopiesKnown known = copies.known();
-      files.addAll(copies.checkpoint(directory, generation, count));
-      files.addAll(exact.checkpoint(directory, generation, count));
-      if (IntStream.range(count, size).anyMatch(graph::isTaken)
-          || upkeep.hasLinkedSince(linksBefore)) {
-        kept = kept.whileLinking();
-      }
-      var header =
-          new IndexHeader(
-              codes.config(),
-              count,
-              upperRows,
-              entry,
-              codes.mean(),
-              known,
-              changes.wasQuantized(),
-              kept);
-      files.addAll(header.write(directory, generation));
-      storedLinked = linkedBefore;
-      storedConfig = codes.config();
-      storedUpkeep = kept;
-      return files;
-    }
-  }
-
-  /** What a checkpoint has of one access, which may be replaced while the rest is written. */
-  private record StoredCodes(
-      VectorIndexConfig config, Optional<IndexHeader.Mean> mean, List<StoredFile> files) {}
-
-  private StoredCodes checkpointCodes(Path directory, long generation, int count)
-      throws IOException {
-    Scratch scratch = borrow();
-    try {
-      GraphAccess access = scratch.access;
-      List<StoredFile> files = new ArrayList<>(access.checkpoint(directory, generation, count));
-      Optional<IndexHeader.Mean> mean =
-          access.encoding() instanceof CodeEncoding codes
-              ? codes.mean().map(IndexHeader.Mean::new)
-              : Optional.empty();
-      if (mean.isPresent()) {
-        files.addAll(access.encoding().checkpoint(directory, generation, count));
-      }
-      return new StoredCodes(access.config(), mean, files);
-    } finally {
-      giveBack(scratch);
-    }
+    return checkpoints.write(directory, generation, count);
   }
 
   /**
@@ -755,16 +658,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
    * if it would save a review.
    */
   public int unstoredNodes() {
-    synchronized (checkpointLock) {
-      Scratch scratch = borrow();
-      try {
-        int least = upkeep.state().equals(storedUpkeep) ? 0 : 1;
-        int unstored = Math.max(linked.get() - storedLinked, scratch.access.unstored(size));
-        return scratch.access.config().equals(storedConfig) ? Math.max(least, unstored) : size;
-      } finally {
-        giveBack(scratch);
-      }
-    }
+    return checkpoints.unstoredNodes();
   }
 
   /**
@@ -773,18 +667,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
    * @throws DamagedBlockException at the first damaged block
    */
   public void verifyAll() {
-    Scratch scratch = borrow();
-    try {
-      scratch.access.verifyAll();
-      if (scratch.access.encoding() != exact) {
-        scratch.access.encoding().verifyAll();
-      }
-    } finally {
-      giveBack(scratch);
-    }
-    graph.verifyAll();
-    copies.verifyAll();
-    exact.verifyAll();
+    checkpoints.verifyAll();
   }
 
   @Override

@@ -91,6 +91,16 @@ public interface ShardReader extends RecordReader {
     return false;
   }
 
+  /** Whether its patches have repeated much metadata, for lack of a feature level. */
+  default boolean wantsToShareMetadata() {
+    return false;
+  }
+
+  /** The fields that have no index, and for which a filter has read many records. */
+  default List<String> slowFields() {
+    return List.of();
+  }
+
   /** Vectors that every search scans because they wait for the graph; 0 in another process. */
   default int unlinkedVectors() {
     return 0;

@@ -1,5 +1,6 @@
 package io.vecraft.storage.read;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,7 @@ import java.util.Optional;
  *     release
  * @param quantization that its graph is searched with now: {@code lvq8}, {@code rq4} or {@code
  *     none}; empty from an older release
+ * @param automaticIndexes the fields that it has indexed by itself
  */
 public record ShardStats(
     long records,
@@ -29,4 +31,5 @@ public record ShardStats(
     long usedBytes,
     Optional<String> damage,
     String layout,
-    String quantization) {}
+    String quantization,
+    List<String> automaticIndexes) {}

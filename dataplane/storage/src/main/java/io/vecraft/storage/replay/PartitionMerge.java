@@ -419,6 +419,9 @@ public final class PartitionMerge {
           .collection(shard.id().collectionId())
           .ifPresent(collection -> shard.defineVectors(collection.getDefinition()));
       shard.decideBy(catalog.erasures());
+      if (catalog.featureLevel() >= FeatureLevels.SHARED_METADATA) {
+        shard.payloads().allowSharing();
+      }
       apply.run();
     } catch (DamagedBlockException e) {
       target.damaged(shard, e);

@@ -109,6 +109,8 @@ final class NodeStates {
               .setTextOverloaded(textOverloaded)
               .setGraphOverloaded(graphOverloaded)
               .putAllPending(reader.pending())
+              .setWantsToShareMetadata(reader.wantsToShareMetadata())
+              .addAllSlowFields(reader.slowFields())
               .setCompacting(compacting);
       operationsApplied(reader, frontier)
           .ifPresent(operations -> {

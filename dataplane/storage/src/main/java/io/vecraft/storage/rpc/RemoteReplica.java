@@ -3,6 +3,7 @@ package io.vecraft.storage.rpc;
 import io.vecraft.proto.storage.Position;
 import io.vecraft.proto.storage.ReplicaState;
 import io.vecraft.storage.read.ShardId;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
@@ -123,6 +124,14 @@ final class RemoteReplica {
 
   Map<String, Integer> pending() {
     return lastState.getPendingMap();
+  }
+
+  boolean wantsToShareMetadata() {
+    return lastState.getWantsToShareMetadata();
+  }
+
+  List<String> slowFields() {
+    return lastState.getSlowFieldsList();
   }
 
   boolean isTextOverloaded() {

@@ -127,6 +127,16 @@ final class RemoteShardReader implements ShardReader {
   }
 
   @Override
+  public boolean wantsToShareMetadata() {
+    return replica.wantsToShareMetadata();
+  }
+
+  @Override
+  public List<String> slowFields() {
+    return replica.slowFields();
+  }
+
+  @Override
   public boolean isTextOverloaded() {
     return replica.isTextOverloaded();
   }

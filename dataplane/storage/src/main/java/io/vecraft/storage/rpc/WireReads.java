@@ -125,7 +125,8 @@ public final class WireReads {
             .setOffHeapBytes(stats.offHeapBytes())
             .setUsedBytes(stats.usedBytes())
             .setLayout(stats.layout())
-            .setQuantization(stats.quantization());
+            .setQuantization(stats.quantization())
+            .addAllAutomaticIndexes(stats.automaticIndexes());
     stats.damage().ifPresent(wire::setDamage);
     return wire.build();
   }
@@ -141,7 +142,8 @@ public final class WireReads {
         stats.getUsedBytes(),
         stats.hasDamage() ? Optional.of(stats.getDamage()) : Optional.empty(),
         stats.getLayout(),
-        stats.getQuantization());
+        stats.getQuantization(),
+        stats.getAutomaticIndexesList());
   }
 
   /** An unsigned number of a message that Java reads as negative is out of range. */

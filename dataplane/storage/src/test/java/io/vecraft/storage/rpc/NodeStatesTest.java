@@ -44,6 +44,8 @@ class NodeStatesTest {
                       case "frontier", "knownStamp" -> frontier;
                       case "currentFrom" -> 0L;
                       case "pending" -> Map.of();
+                      case "wantsToShareMetadata" -> true;
+                      case "slowFields" -> List.of("source");
                       case "isCompacting" -> compacting;
                       case "unchangedSince" -> OptionalLong.of(1);
                       case "isTextOverloaded" -> {
@@ -163,6 +165,8 @@ class NodeStatesTest {
       states.look();
       remote.told(watcher.received.getLast().getStates(0));
       assertThat(remote.isGraphOverloaded()).isEqualTo(now);
+      assertThat(remote.wantsToShareMetadata()).isTrue();
+      assertThat(remote.slowFields()).containsExactly("source");
     }
   }
 }

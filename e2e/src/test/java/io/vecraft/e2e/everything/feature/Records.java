@@ -55,8 +55,8 @@ public final class Records implements Feature {
     return client.write(client.path("/vectors"), body, changes);
   }
 
-  private static void delete(Client client, List<String> ids) {
-    client.write(
+  static Write delete(Client client, List<String> ids) {
+    return client.write(
         client.path("/vectors/delete"),
         Rest.object().putPOJO("ids", ids),
         ids.stream()

@@ -64,7 +64,11 @@ public final class CollectionResponses {
               "quantization",
               TEXT.about("That its index has now, such as lvq8 or none"),
               ReplicaDescription::quantization)
-          .when(replica -> !replica.layout().isEmpty());
+          .when(replica -> !replica.layout().isEmpty())
+          .ifAny(
+              "automatic_indexes",
+              TEXTS.about("The fields that it has indexed by itself"),
+              ReplicaDescription::automaticIndexes);
 
   private static final ResponseTable<ReplicaDescription> REPLICA =
       new ResponseTable<ReplicaDescription>("ReplicaState")

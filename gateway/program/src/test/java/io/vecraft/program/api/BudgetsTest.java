@@ -7,19 +7,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.management.ThreadMXBean;
 import io.netty.util.ResourceLeakDetector;
 import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.storage.shard.read.MatchingRows;
+import io.vecraft.storage.shard.state.PayloadLog;
 import io.vecraft.storage.shard.task.TaskRunner;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.IntSummaryStatistics;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,8 +87,9 @@ class BudgetsTest {
 
   private static void store(String name, int records, IntFunction<String> metadata) {
     for (int from = 0; from < records; from += 1_000) {
-      server.upsert(
-          name,
+      server.post(
+          name + "/vectors",
+          "{'ack':'applied','vectors':[%s]}",
           IntStream.range(from, from + 1_000)
               .mapToObj(i ->
                   "{'id':'r%d','vector':%s,'metadata':{%s}}"
@@ -116,10 +123,7 @@ class BudgetsTest {
   /** Waits for the indexes, without choosing any passage. */
   private static void settle(String name) {
     server.post(name + "/search", "{'text':'wordaa','mode':'text','include':[],'passages':0}");
-    // Without the native kernel and the optimizing compiler, linking takes minutes on a busy core.
-    await()
-        .atMost(Duration.ofMinutes(10))
-        .until(() -> metric("vecraft_storage_vectors_not_indexed") == 0);
+    awaitGraphs();
   }
 
   private static double metric(String name) {
@@ -217,12 +221,167 @@ class BudgetsTest {
     server.ok("PUT", "left", "{'dimension':4}");
     store("left", LIVE, record -> "'n':" + record);
     server.post("left/vectors/delete", "{'ack':'applied','filters':{'n':{'$gte':50}}}");
+    awaitGraphs();
+    assertThat(visited("left")).isBetween(10, 50);
+  }
+
+  private static int visited(String name) {
+    return server.post(name + "/search", "{'vector':[1,2,3,4]}").at("/search_info/visited").asInt();
+  }
+
+  private static void awaitGraphs() {
+    // Without the native kernel and the optimizing compiler, linking takes minutes on a busy core.
     await()
         .atMost(Duration.ofMinutes(10))
         .until(() -> metric("vecraft_storage_vectors_not_indexed") == 0);
+  }
+
+  /** The calls of some methods while the work runs, each with its stack. */
+  private static List<RecordedEvent> calls(String methods, Runnable work) throws IOException {
+    Path file = directory.resolve("calls.jfr");
+    try (var recording = new Recording()) {
+      recording
+          .enable("jdk.MethodTrace")
+          .withStackTrace()
+          .withoutThreshold()
+          .with("filter", methods);
+      recording.start();
+      work.run();
+      recording.dump(file);
+    }
+    return RecordingFile.readAllEvents(file);
+  }
+
+  private static void patch(String name, int records, int count) {
+    server.post(
+        name + "/vectors/batch",
+        "{'ack':'applied','operations':[{'patch':[%s]}]}",
+        IntStream.range(0, records)
+            .mapToObj(i -> "{'id':'r%d','metadata':{'count':%d}}".formatted(i, count))
+            .collect(Collectors.joining(",")));
+  }
+
+  @Test
+  void ordersCountsAndFacetsReadOnlyWhatTheyReturnAlsoAfterPatches() throws IOException {
+    server.ok("PUT", "shops", "{'dimension':4,'schema':{'shop':'keyword','at':'integer'}}");
+    store("shops", 3_000, record -> "'shop':'s%d','at':%d".formatted(record / 100, record));
+    IntStream.range(0, 50).forEach(count -> patch("shops", 100, count));
+    String shop = "'filters':{'shop':'s0'}";
+    Runnable reads =
+        () -> {
+          server.post("shops/query", "{'order_by':'-at'}");
+          server.post("shops/query", "{'order_by':{'field':'at','each_value':true}}");
+          server.post("shops/query", "{'k':0,'facets':['shop']}");
+          server.post("shops/vectors/count", "{%s}", shop);
+        };
     assertThat(
-            server.post("left/search", "{'vector':[1,2,3,4]}").at("/search_info/visited").asInt())
-        .isBetween(10, 50);
+            calls(
+                PayloadLog.class.getName()
+                    + "::inPlace;"
+                    + MatchingRows.class.getName()
+                    + "::accepts",
+                reads))
+        .hasSizeBetween(20, 200);
+    JsonNode search = server.post("shops/search", "{'vector':[1,2,3,4],%s}", shop);
+    assertThat(search.at("/search_info/visited").asInt()).isEqualTo(100);
+  }
+
+  /** Two binary searches for each value in each segment would take 100,000 comparisons. */
+  @Test
+  void aLongListIsWalkedBesideTheTerms() throws IOException {
+    String values =
+        IntStream.range(0, 1_000).mapToObj(n -> "'v" + n + "'").collect(Collectors.joining(","));
+    Runnable count =
+        () -> server.post("live/vectors/count", "{'filters':{'key':{'$in':[%s]}}}", values);
+    assertThat(calls("io.vecraft.index.metadata.MetadataSegment::compareTerm", count))
+        .hasSizeBetween(300, 20_000);
+  }
+
+  @Test
+  void theReplayDoesNotBuildANewIndex() throws IOException {
+    server.ok("PUT", "late", "{'dimension':4}");
+    store("late", 1_000, record -> "'n':" + record);
+    Runnable declare =
+        () -> {
+          server.ok("PATCH", "late", "{'indexes':{'n':'integer'}}");
+          server.post("late/vectors/count", "{}");
+          await()
+              .atMost(Duration.ofMinutes(2))
+              .until(() ->
+                  least(BudgetsTest::allocated, "late/vectors/count", "{'filters':{'n':7}}")
+                      < 500_000);
+        };
+    assertThat(calls("io.vecraft.index.metadata.IndexBuild::advance", declare))
+        .isNotEmpty()
+        .flatMap(call -> call.getStackTrace().getFrames())
+        .noneMatch(frame -> frame.getMethod().getType().getName().contains(".replay."));
+  }
+
+  @Test
+  void aSearchDoesNotPayForEarlierVectors() {
+    server.ok("PUT", "again", "{'dimension':4}");
+    store("again", 3_000, _ -> "");
+    awaitGraphs();
+    int before = visited("again");
+    for (int version = 0; version < 20; version++) {
+      server.upsert(
+          "again",
+          IntStream.range(0, 100)
+              .mapToObj(i ->
+                  "{'id':'r%d','vector':[999,%<d,%s,%s]}"
+                      .formatted(i, RANDOM.nextFloat(), RANDOM.nextFloat()))
+              .collect(Collectors.joining(",")));
+    }
+    awaitGraphs();
+    assertThat(visited("again")).isLessThanOrEqualTo(before * 3 / 2);
+  }
+
+  @Test
+  void aSmallPatchOfALargeRecordTakesLittleMemory() {
+    server.ok("PUT", "large", "{'dimension':4}");
+    server.upsert(
+        "large",
+        IntStream.range(0, 20)
+            .mapToObj(i ->
+                "{'id':'r%d','vector':[1,2,3,4],'metadata':{'count':0,'text':'%s'}}"
+                    .formatted(i, words(3_000)))
+            .collect(Collectors.joining(",")));
+    // These raise the feature level.
+    IntStream.range(0, 5).forEach(count -> patch("large", 20, count));
+    long before = usedBytes("large");
+    IntStream.range(0, 50).forEach(count -> patch("large", 20, count));
+    assertThat((usedBytes("large") - before) / 1_000).isLessThan(1_000);
+  }
+
+  private static long usedBytes(String name) {
+    return server
+        .ok("GET", "/v1/collections?summary=true", "")
+        .path("summaries")
+        .valueStream()
+        .filter(summary -> summary.path("name").asText().equals(name))
+        .mapToLong(summary -> summary.at("/shard_totals").required("used_bytes").asLong())
+        .sum();
+  }
+
+  /** Links are slow here, so that without a limit most of the import would wait for them. */
+  @Test
+  void anImportYieldsToSearches() {
+    server.ok("PUT", "imported", "{'dimension':4,'index':{'ef_construction':400}}");
+    store("imported", 2_000, _ -> "");
+    awaitGraphs();
+    var compared = new IntSummaryStatistics();
+    var importing = CompletableFuture.runAsync(() -> store("imported", 12_000, _ -> ""));
+    await()
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(Duration.ofMinutes(10))
+        .until(() -> {
+          compared.accept(visited("imported"));
+          return importing.isDone();
+        });
+    importing.join();
+    System.out.printf("cost: %s during an import%n", compared);
+    assertThat(compared.getMax()).isLessThanOrEqualTo(4_096);
+    server.ok("DELETE", "imported", "");
   }
 
   /** Each search is the first to choose passages of its document. */

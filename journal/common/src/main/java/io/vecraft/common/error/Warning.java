@@ -34,7 +34,7 @@ public record Warning(String code, String field, String message, Optional<Record
   /** An operand of a filter has another type than its field is declared with. */
   public static final String OPERAND_TYPE = "operand_type";
 
-  /** A filter looks for words in a field that is no text field. */
+  /** A filter reads many records, because its field has no index of words or of values. */
   public static final String FIELD_NOT_INDEXED = "field_not_indexed";
 
   /** The answer comes from a replica that is starting or being rebuilt. */

@@ -36,6 +36,7 @@ import java.util.List;
  *       an encrypted archive</td></tr>
  *   <tr><td>10</td><td>records that wait for their vectors; a first embedding for a collection</td></tr>
  *   <tr><td>11</td><td>the mark of a vector that has outlived its text</td></tr>
+ *   <tr><td>12</td><td>checkpoints in which versions share metadata</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -58,9 +59,10 @@ public final class FeatureLevels {
   public static final int DOCUMENTS = 9;
   public static final int LATE_VECTORS = 10;
   public static final int ORIGINS = 11;
+  public static final int SHARED_METADATA = 12;
 
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = ORIGINS;
+  public static final int SUPPORTED = SHARED_METADATA;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;

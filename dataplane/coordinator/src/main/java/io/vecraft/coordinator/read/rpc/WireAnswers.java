@@ -294,7 +294,8 @@ final class WireAnswers {
                 .setUsedBytes(replica.usedBytes())
                 .setCompacting(replica.compacting())
                 .setLayout(replica.layout())
-                .setQuantization(replica.quantization()));
+                .setQuantization(replica.quantization())
+                .addAllAutomaticIndexes(replica.automaticIndexes()));
       }
       wire.addShards(s);
     }
@@ -334,6 +335,7 @@ final class WireAnswers {
         replica.getUsedBytes(),
         replica.getCompacting(),
         replica.getLayout(),
-        replica.getQuantization());
+        replica.getQuantization(),
+        replica.getAutomaticIndexesList());
   }
 }

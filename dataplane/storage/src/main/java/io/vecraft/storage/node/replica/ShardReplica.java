@@ -393,6 +393,16 @@ public final class ShardReplica extends ReplicaReads {
   }
 
   @Override
+  public boolean wantsToShareMetadata() {
+    return measure(state -> state.payloads().wantsToShare()).orElse(false);
+  }
+
+  @Override
+  public List<String> slowFields() {
+    return measure(state -> state.fields().slowFields()).orElse(List.of());
+  }
+
+  @Override
   public int unlinkedVectors() {
     return measure(ShardState::unlinkedVectors).orElse(0);
   }
@@ -485,7 +495,8 @@ public final class ShardReplica extends ReplicaReads {
           state.usedBytes(),
           damage(),
           state.mainGraph().layoutName(),
-          state.mainGraph().quantizationName());
+          state.mainGraph().quantizationName(),
+          state.fields().automaticFields());
     }
   }
 }

@@ -40,6 +40,9 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
   /** From this version on, passages of several versions of a record may have one vector. */
   public static final int SPANS_THAT_SHARE = 2;
 
+  /** From this version on, versions of a record may share parts of their metadata. */
+  public static final int PAYLOADS_THAT_SHARE = 2;
+
   public static final String COUNT = "count";
   public static final String BYTES = "bytes";
   private static final String USED = "used";
@@ -54,7 +57,7 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
           ENDS,
           1,
           PAYLOAD,
-          1,
+          PAYLOADS_THAT_SHARE,
           IDS,
           1,
           NEWEST,
@@ -139,6 +142,14 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
   /** The oldest version that has such files, so that as many releases as possible read them. */
   static int versionOf(String kind, List<StoredFile> files) {
     return kind.equals(VECTORS) && VectorIndex.hasFourBitCodes(files) ? VECTORS_WITH_RQ4 : 1;
+  }
+
+  /** The same with the version of the payloads that such entries need, if there are any. */
+  public ShardContents withPayloadsThatShare(boolean any) {
+    Part old = require(PAYLOAD, "");
+    var sharing = new Part(PAYLOAD, "", PAYLOADS_THAT_SHARE, false, old.numbers(), old.files());
+    return new ShardContents(
+        compacted, parts.stream().map(part -> any && part.equals(old) ? sharing : part).toList());
   }
 
   /** The same with further parts. */

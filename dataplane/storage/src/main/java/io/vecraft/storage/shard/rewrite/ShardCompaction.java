@@ -11,6 +11,7 @@ import io.vecraft.storage.shard.format.Compacted;
 import io.vecraft.storage.shard.format.RowKind;
 import io.vecraft.storage.shard.read.ShardReads;
 import io.vecraft.storage.shard.state.PassageValues;
+import io.vecraft.storage.shard.state.PayloadLog;
 import io.vecraft.storage.shard.state.RowCopier;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
@@ -173,7 +174,8 @@ public final class ShardCompaction implements AutoCloseable {
       }
     }
     if (state.size() > state.records()
-        && hasManyOldBytes(state, horizon, Math.max(BYTES_MIN, share * state.payloads().size()))) {
+        && hasManyOldBytes(
+            state, horizon, Math.max(BYTES_MIN, share * state.payloads().unsharedSize()))) {
       return true;
     }
     // Cheap first: what cannot be removed are the records that there are.
@@ -197,10 +199,11 @@ public final class ShardCompaction implements AutoCloseable {
   private static boolean hasManyOldBytes(ShardState state, Horizon horizon, double least) {
     VersionTable rows = state.rows();
     long bytes = 0;
-    int end = state.payloads().size() < least ? 0 : rows.firstAbove(horizon.versions());
+    PayloadLog payloads = state.payloads();
+    int end = payloads.unsharedSize() < least ? 0 : rows.firstAbove(horizon.versions());
     for (int row = 0; row + 1 < end; row++) {
       if (!rows.isOutcomeOnly(row) && !rows.exists(row, horizon.versions())) {
-        bytes += rows.payload(row + 1) - rows.payload(row);
+        bytes += payloads.unshared(rows.payload(row + 1)) - payloads.unshared(rows.payload(row));
       }
     }
     return bytes >= least;
@@ -239,7 +242,10 @@ public final class ShardCompaction implements AutoCloseable {
     int end = rows.firstAbove(horizon.versions());
     long kept = rows.size() - end + (end == 0 ? 0 : rows.live(end - 1));
     long values = state.named().bytes() + state.text().offHeapBytes();
-    long payloads = kept * (state.payloads().size() / Math.max(1, rows.size()));
+    long payloads =
+        state.payloads().hasShared()
+            ? keptPayloadBytes(state, horizon)
+            : kept * (state.payloads().size() / Math.max(1, rows.size()));
     long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
     bytes += ShardState.residentPayloads(state.mainGraph().config(), payloads);
     for (ShardVectors graph : state.graphs()) {
@@ -248,6 +254,19 @@ public final class ShardCompaction implements AutoCloseable {
       long vectors = ofPassages ? keptVectors(state, graph, horizon) : Math.min(graph.size(), kept);
       // The codes of the copy can be cached in the room that those of the original have left.
       bytes += graph.config().residentBytes(vectors) - vectors * graph.releasedCodeBytes();
+    }
+    return bytes;
+  }
+
+  /** The oldest version that is kept gets all of its metadata, however little it takes now. */
+  private static long keptPayloadBytes(ShardState state, Horizon horizon) {
+    VersionTable rows = state.rows();
+    int end = rows.firstAbove(horizon.versions());
+    long bytes = end < rows.size() ? state.payloads().size() - rows.payload(end) : 0;
+    for (int row = 0; row < end; row++) {
+      if (rows.exists(row, horizon.versions())) {
+        bytes += state.payloads().versionBytes(rows.payload(row));
+      }
     }
     return bytes;
   }

@@ -40,6 +40,9 @@ public final class RowCopier {
     to.vectors().follow(from.vectors());
     to.named().follow(from.named(), to.shape());
     to.text().defineAs(from.text());
+    if (from.payloads().mayShare()) {
+      to.payloads().allowSharing();
+    }
   }
 
   /** Copies a row with its metadata and vectors. */
@@ -48,12 +51,14 @@ public final class RowCopier {
     VersionTable rows = from.rows();
     RowKind kind = rows.kind(row);
     PayloadLog.Version version = from.payloads().version(rows.payload(row));
-    long payload = to.payloads().append(context(row), version.id(), version.metadata());
+    // Rows of a record are copied in their order: its newest here is the one before this, if kept.
+    int before = to.ids().find(version.id());
+    long payload = to.appendPayload(kind, context(row), version.id(), version.metadata(), before);
     int operation = rows.operation(row);
     // What was attached above the horizon is attached again when its own row is copied.
     List<NamedVector> values = from.named().read(row, horizon);
     if (kind == RowKind.EMBEDDED) {
-      int target = rows.previous(row) == NONE ? NONE : to.ids().find(version.id());
+      int target = rows.previous(row) == NONE ? NONE : before;
       to.named().attach(rows.begin(row), payload, operation, target, values);
       return;
     }
@@ -61,8 +66,6 @@ public final class RowCopier {
       to.rows().append(rows.begin(row), payload, NONE, NONE, operation, kind);
       return;
     }
-    // Rows of a record are copied in their order: its newest here is the one before this, if kept.
-    int before = to.ids().find(version.id());
     int ordinal = ordinal(row, before);
     to.named().assign(rows.begin(row), before, values, /* keepOthers= */ false);
     int copied =

@@ -23,6 +23,7 @@ public final class ShardCut {
   private final ShardState state;
   private final int rows;
   private final long payloadBytes;
+  private final boolean payloadsShare;
   private final int vectors;
   private final NamedValues.Cut named;
   private final IdTable.Cut ids;
@@ -34,6 +35,7 @@ public final class ShardCut {
     this.state = state;
     this.rows = state.rows().size();
     this.payloadBytes = state.payloads().size();
+    this.payloadsShare = state.payloads().hasShared();
     this.vectors = state.vectors().size();
     this.named = state.named().cut();
     this.ids = state.ids().cut();
@@ -72,6 +74,7 @@ public final class ShardCut {
       files.put(ShardContents.METADATA, metadata.get().write(directory, generation));
     }
     return ShardContents.of(compacted, rows, payloadBytes, ids.count(), ids.used(), vectors, files)
+        .withPayloadsThatShare(payloadsShare)
         .with(named.write(directory, generation));
   }
 
@@ -94,8 +97,7 @@ public final class ShardCut {
               contents.of(ShardContents.ENDS),
               contents.rows());
       opened.add(rows);
-      PayloadLog payloads =
-          PayloadLog.open(directory, contents.of(ShardContents.PAYLOAD), contents.payloadBytes());
+      PayloadLog payloads = PayloadLog.open(directory, contents);
       opened.add(payloads);
       IdTable ids =
           IdTable.open(

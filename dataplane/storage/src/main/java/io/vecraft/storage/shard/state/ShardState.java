@@ -392,7 +392,7 @@ public final class ShardState implements AutoCloseable {
   /** Appends a version of a record and makes it the newest. */
   private void version(
       int position, RowKind kind, byte[] recordId, byte[] json, int newest, int ordinal) {
-    long payload = payloads.append(context, recordId, json);
+    long payload = appendPayload(kind, context, recordId, json, newest);
     int row = rows.append(recordStamp, payload, newest, ordinal, position, kind);
     if (kind != RowKind.DELETED) {
       index(row, json);
@@ -405,6 +405,13 @@ public final class ShardState implements AutoCloseable {
       rows.setEnd(newest, recordStamp);
     }
     ids.put(recordId, newest, row);
+  }
+
+  /** Only a patch has read the version before it, which may be on the disk. */
+  long appendPayload(RowKind kind, long request, byte[] recordId, byte[] json, int before) {
+    return kind == RowKind.PATCHED && before != NONE
+        ? payloads.appendPatched(request, recordId, json, rows.payload(before))
+        : payloads.append(request, recordId, json);
   }
 
   /** Indexes the metadata of a row that was appended from outside, if there is an index. */
@@ -568,7 +575,7 @@ public final class ShardState implements AutoCloseable {
               * (long) graph.config().dimension()
               * Float.BYTES;
     }
-    return dense + (payloads.size() + named.bytes()) / Math.max(1, rows.size());
+    return dense + (payloads.unsharedSize() + named.bytes()) / Math.max(1, rows.size());
   }
 
   /** The parts whose memory a checkpoint may release. */

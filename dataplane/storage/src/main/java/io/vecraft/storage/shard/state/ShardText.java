@@ -349,12 +349,12 @@ public final class ShardText implements AutoCloseable {
     }
 
     long work() {
-      return TextBacklog.work(size(), payloads.size());
+      return TextBacklog.work(size(), payloads.unsharedSize());
     }
 
     /** Without the bytes of the last of these rows, which is near enough. */
     long workBelow(int end) {
-      return end == 0 ? 0 : TextBacklog.work(end, versions.payload(end - 1));
+      return end == 0 ? 0 : TextBacklog.work(end, payloads.unshared(versions.payload(end - 1)));
     }
 
     @Override

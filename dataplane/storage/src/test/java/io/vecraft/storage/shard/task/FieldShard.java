@@ -7,6 +7,7 @@ import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.Upsert;
@@ -100,6 +101,12 @@ public final class FieldShard implements AutoCloseable {
                     .setId(id)
                     .setMetadata(ByteString.copyFromUtf8(metadata))
                     .setVector(withVector ? VECTOR : ByteString.EMPTY)));
+  }
+
+  void patch(String id, String metadata) {
+    apply(
+        Operation.newBuilder()
+            .setPatch(Patch.newBuilder().setId(id).setMetadata(ByteString.copyFromUtf8(metadata))));
   }
 
   void delete(String id) {
