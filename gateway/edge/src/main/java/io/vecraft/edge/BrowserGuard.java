@@ -15,7 +15,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BrowserGuard implements DecoratingHttpServiceFunction {
   private static final String UNKNOWN = "(unknown)";
+  private static final Pattern NAME_AND_PORT = Pattern.compile("([\\w.-]+)(:\\d*)?");
 
   private final Set<String> allowed;
   private final RestErrors errors;
@@ -104,8 +108,13 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
   /** The host of a URL, or a text that is none where it names none, as the origin "null" does. */
   private static String hostOf(String url) {
     try {
-      String host = new URI(url).getHost();
-      return host == null ? UNKNOWN : normal(host);
+      URI uri = new URI(url);
+      if (uri.getHost() != null) {
+        return normal(uri.getHost());
+      }
+      // URI finds no host in a name with an underscore, as upstreams and containers have them.
+      Matcher name = NAME_AND_PORT.matcher(Objects.toString(uri.getRawAuthority(), ""));
+      return name.matches() ? normal(name.group(1)) : UNKNOWN;
     } catch (URISyntaxException e) {
       return UNKNOWN;
     }

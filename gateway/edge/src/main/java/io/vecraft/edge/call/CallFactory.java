@@ -1,5 +1,9 @@
 package io.vecraft.edge.call;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.hash.Hashing;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.netty.util.AsciiString;
@@ -72,22 +76,44 @@ public final class CallFactory {
     return requestIds.next();
   }
 
+  /** The id that a request came with. Proxies set X-Request-Id too, so a bad one is ignored. */
+  public Optional<String> requestId(RequestHeaders headers) {
+    return idempotencyKey(headers)
+        .or(() ->
+            Optional.ofNullable(headers.get(HeaderNames.REQUEST_ID))
+                .filter(
+                    id -> isRequestId(id) && headers.getAll(HeaderNames.REQUEST_ID).size() == 1));
+  }
+
   /**
-   * The id that the request came with.
+   * The id by which a write is deduplicated; a new one if it came without any.
    *
+   * @param isNative false in the API of another product, whose callers trace by X-Request-Id
    * @throws VecraftException {@code invalid_header}
    */
-  public Optional<String> requestId(RequestHeaders headers) {
-    String id = value(headers, HeaderNames.REQUEST_ID);
+  public String writeId(RequestHeaders headers, boolean isNative) {
+    Optional<String> key = idempotencyKey(headers);
+    String id = key.isEmpty() && isNative ? value(headers, HeaderNames.REQUEST_ID) : null;
     if (id == null) {
-      return Optional.empty();
+      return key.orElseGet(this::newRequestId);
     }
     if (!isRequestId(id)) {
       throw invalid(
           HeaderNames.REQUEST_ID,
           "1 to " + REQUEST_ID_CHARS + " of A-Z a-z 0-9 . _ : - are needed");
     }
-    return Optional.of(id);
+    return id;
+  }
+
+  /** Earlier releases ignored the header, so no text of it is refused. */
+  private static Optional<String> idempotencyKey(RequestHeaders headers) {
+    if (!headers.contains(HeaderNames.IDEMPOTENCY_KEY)) {
+      return Optional.empty();
+    }
+    String all = String.join(",", headers.getAll(HeaderNames.IDEMPOTENCY_KEY));
+    // The IETF's draft has it in quotation marks.
+    return given(CharMatcher.is('"').trimFrom(all))
+        .map(key -> isRequestId(key) ? key : Hashing.sha256().hashString(key, UTF_8).toString());
   }
 
   /** Whether a text may be a request id. */
@@ -169,7 +195,7 @@ public final class CallFactory {
     String token = value(headers, HeaderNames.SESSION_TOKEN);
     ReadParams.check(headers);
     long stamp = token == null ? 0 : tokens.decode(token, "X-Session-Token");
-    boolean given = headers.contains(HeaderNames.REQUEST_ID);
+    boolean given = requestId(headers).filter(requestId::equals).isPresent();
     Optional<String> tenant = tenant(headers);
     Permit permit = keys.permit(principal, endpoint, tenant);
     var charge = new TenantCharge(rates);
@@ -200,12 +226,30 @@ public final class CallFactory {
       if (e.code() != ErrorCode.UNAUTHENTICATED) {
         throw e;
       }
-      if (keyOf(headers).isPresent()) {
+      Optional<Principal> byKey = besideAuthorization(headers);
+      if (byKey.isPresent()) {
+        return byKey.get();
+      }
+      if (keyOf(headers).isPresent() || apiKey(headers).isPresent()) {
         rates.takeWrongKey(origin(headers, client));
       }
       throw keys.isRequired()
           ? e
           : new VecraftException(e.code(), e.reason() + "; this server needs no key, so send none");
+    }
+  }
+
+  /** A gateway in front may send a credential of its own. */
+  private Optional<Principal> besideAuthorization(RequestHeaders headers) {
+    try {
+      return apiKey(headers)
+          .filter(_ -> headers.contains(HttpHeaderNames.AUTHORIZATION))
+          .map(key -> keys.authenticate(Optional.of(key)));
+    } catch (VecraftException e) {
+      if (e.code() != ErrorCode.UNAUTHENTICATED) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 
@@ -290,7 +334,11 @@ public final class CallFactory {
   private static Optional<String> key(RequestHeaders headers) {
     return given(value(headers, HttpHeaderNames.AUTHORIZATION))
         .flatMap(CallFactory::bearer)
-        .or(() -> given(value(headers, HeaderNames.API_KEY)))
+        .or(() -> apiKey(headers));
+  }
+
+  private static Optional<String> apiKey(RequestHeaders headers) {
+    return given(value(headers, HeaderNames.API_KEY))
         .or(() -> given(value(headers, HeaderNames.PLAIN_API_KEY)));
   }
 

@@ -7,6 +7,7 @@ import io.vecraft.journal.api.Tenants;
 /** Names of headers; gRPC metadata has the same. */
 public final class HeaderNames {
   public static final AsciiString REQUEST_ID = HttpHeaderNames.of("x-request-id");
+  public static final AsciiString IDEMPOTENCY_KEY = HttpHeaderNames.of("idempotency-key");
   public static final AsciiString SESSION_TOKEN = HttpHeaderNames.of("x-session-token");
   public static final AsciiString API_KEY = HttpHeaderNames.of("x-api-key");
 

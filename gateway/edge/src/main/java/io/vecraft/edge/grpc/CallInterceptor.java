@@ -93,7 +93,9 @@ final class CallInterceptor implements ServerInterceptor {
     try (Scope _ = trace.makeCurrent()) {
       boolean writes = declared.isEmpty() || declared.get().permission().writes();
       requestId =
-          calls.requestId(headers).orElseGet(writes ? calls::newRequestId : RequestIds::ofRead);
+          writes
+              ? calls.writeId(headers, /* isNative= */ method.startsWith("vecraft."))
+              : calls.requestId(headers).orElseGet(RequestIds::ofRead);
       Endpoint endpoint =
           declared.orElseThrow(() -> Permit.defect(method + " declares no permission"));
       boolean streaming = !server.getMethodDescriptor().getType().serverSendsOneMessage();

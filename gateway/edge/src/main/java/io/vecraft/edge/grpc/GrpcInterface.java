@@ -130,12 +130,8 @@ public final class GrpcInterface {
 
   private static String requestId(CallFactory calls, RequestContext context) {
     HttpRequest request = context.request();
-    try {
-      return (request == null ? Optional.<String>empty() : calls.requestId(request.headers()))
-          .orElseGet(calls::newRequestId);
-    } catch (VecraftException e) {
-      return calls.newRequestId();
-    }
+    return (request == null ? Optional.<String>empty() : calls.requestId(request.headers()))
+        .orElseGet(calls::newRequestId);
   }
 
   /**

@@ -20,6 +20,11 @@ public interface Dialect {
     return path;
   }
 
+  /** False for the API of another product. */
+  default boolean isNative() {
+    return true;
+  }
+
   /** Whether an unknown query parameter is left to the handler instead of being refused. */
   default boolean takesUnknownParameters() {
     return false;

@@ -87,8 +87,10 @@ final class RestCall {
   /** Lets the request in, or throws: it is within the limits, and its headers are valid. */
   Exchange admit(Router.Match match, @Nullable String query, InetAddress client) {
     Route route = match.route();
-    if (requestId.isEmpty()) {
-      requestId = route.writes() ? tools.calls().newRequestId() : RequestIds.ofRead();
+    if (route.writes()) {
+      requestId = tools.calls().writeId(headers, tools.dialect().isNative());
+    } else if (requestId.isEmpty()) {
+      requestId = RequestIds.ofRead();
     }
     routeName = match.name();
     write = route.writes();

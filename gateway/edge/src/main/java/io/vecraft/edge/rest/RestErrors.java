@@ -160,11 +160,7 @@ public final class RestErrors implements ServerErrorHandler {
 
   /** The id that the request came with, if it is a usable one. */
   private Optional<String> given(@Nullable RequestHeaders headers) {
-    try {
-      return headers == null ? Optional.empty() : calls.requestId(headers);
-    } catch (VecraftException e) {
-      return Optional.empty();
-    }
+    return headers == null ? Optional.empty() : calls.requestId(headers);
   }
 
   private VecraftException of(HttpStatus status) {

@@ -167,6 +167,9 @@ final class ApiPaths {
     if (read) {
       names.addAll(List.of("ConsistencyLevel", "MaxStalenessMs"));
     }
+    if (!endpoint.isPublic() && endpoint.permission().writes()) {
+      names.add("IdempotencyKey");
+    }
     return names;
   }
 

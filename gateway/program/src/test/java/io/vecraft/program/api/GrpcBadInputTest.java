@@ -456,7 +456,11 @@ class GrpcBadInputTest {
       cases.add(
           new Case(
               header.get(0) + ": " + header.get(1),
-              () -> stub.count(CountRequest.newBuilder().setCollection("c").build()),
+              header.getFirst().equals("x-request-id")
+                  ? () ->
+                      stub.delete(
+                          DeleteRequest.newBuilder().setCollection("c").setId("none").build())
+                  : () -> stub.count(CountRequest.newBuilder().setCollection("c").build()),
               Status.Code.INVALID_ARGUMENT,
               header.get(2),
               header.get(3)));

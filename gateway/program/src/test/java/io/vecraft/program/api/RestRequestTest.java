@@ -100,7 +100,13 @@ class RestRequestTest {
               "{}",
               "a".repeat(129),
               "a\nX-Request-Id: b")) {
-        cases.add(header(method, target, "X-Request-Id: " + id, bad, "X-Request-Id"));
+        cases.add(
+            header(
+                "DELETE",
+                target.equals(SEARCH) ? "/v1/collections/none" : "/v1/keys/none",
+                "X-Request-Id: " + id,
+                bad,
+                "X-Request-Id"));
       }
       for (String ms :
           List.of(

@@ -38,6 +38,11 @@ record QdrantDialect(Limits limits) implements Dialect {
   }
 
   @Override
+  public boolean isNative() {
+    return false;
+  }
+
+  @Override
   public boolean takesUnknownParameters() {
     return true;
   }
