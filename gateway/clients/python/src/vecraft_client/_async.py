@@ -23,6 +23,7 @@ from ._endpoint import endpoint_of, no_connection
 from ._follow import PAUSE_S, LsnWait
 from ._lazy import audit, batch, batches, caller, erasures, evaluation, httpx, standby
 from ._many import SearchMany, SearchManyResponse
+from ._outcome import Tries
 from ._proxy import proxy_for
 from ._queries import Queries, are_several, may_be_several
 from ._tokens import LastWrite, TokenHolder, stamp_of
@@ -49,7 +50,7 @@ from .options import (
     lists,
 )
 from .pages import Analysis
-from .retries import Pauses, RetryPolicy, passing
+from .retries import Pauses, RetryPolicy, after_contact, passing
 
 T = TypeVar("T")
 
@@ -871,6 +872,7 @@ class AsyncVecraftClient(AsyncOperations):
         verify: Any = True,
         transport: httpx.AsyncBaseTransport | Locator | None = None,
         read_your_writes: bool = True,
+        headers: Mapping[str, str] | None = None,
     ) -> None:
         """Connects at the first call.
 
@@ -888,18 +890,19 @@ class AsyncVecraftClient(AsyncOperations):
             transport: as of httpx, to reach the server in another way; calls then take longer.
             read_your_writes: whether reads wait for what this client wrote before; False takes the
                 fastest replica, whatever it has.
+            headers: are added to every request, for a proxy for example. The client's own win.
         """
         key = credential_of(api_key, token_file, token_command)
         self._bearer = None
         if isinstance(key, BearerSource):
             self._bearer, key = key, None
-        headers = {"Authorization": f"Bearer {_values.header(key, 'api_key')}"} if key else {}
+        self._more_headers = _values.headers(headers or {})
+        self._headers = {"Authorization": f"Bearer {_values.header(key, 'api_key')}"} if key else {}
         self._retries = retries or RetryPolicy()
         self._last_write = LastWrite() if read_your_writes else None
         self._timeout_seconds = timeout_seconds
         self._time_limit = _call.time_limit(timeout_seconds)
         self._url = endpoint_of(endpoint)
-        self._headers = headers
         self._verify = verify
         self._transport = transport
         self._packs_vectors = transport is None or isinstance(transport, Locator)
@@ -982,7 +985,7 @@ class AsyncVecraftClient(AsyncOperations):
         session = tokens.token if tokens else None
         written = self._last_write.token if self._last_write else None
         added = written if session is None and call.sees_writes else None
-        pauses = Pauses(self._retries)
+        pauses, tries = Pauses(self._retries), Tries(call.writes)
         source = self._bearer
         # Whether the token was read for this call: if the server rejects it, there is no newer one.
         bearer, is_new = None, False
@@ -997,10 +1000,14 @@ class AsyncVecraftClient(AsyncOperations):
                 headers |= self._time_limit | hurry
             if bearer:
                 headers["Authorization"] = f"Bearer {bearer}"
+            if self._more_headers:
+                own = {name.lower() for name in headers | self._headers}
+                headers |= {name: x for name, x in self._more_headers.items() if name not in own}
             response = await self._exchange(call, request_id, headers)
             received: Mapping[str, str] | None = None
             if isinstance(response, VecraftError):
                 error = response
+                tries.failed(error)
                 if call.writes and isinstance(error, ResponseTimeoutError):
                     hurry = _call.answer_within(self._timeout_seconds)
             else:
@@ -1008,6 +1015,8 @@ class AsyncVecraftClient(AsyncOperations):
                 token = received.get("x-session-token")
                 if response.status_code < 400:
                     answer = _call.answer_of(response, request_id)
+                    self._retries = after_contact(self._retries)
+                    tries.answered(answer.body)
                     stamp = stamp_of(answer.body) if tokens or call.writes else 0
                     if tokens:
                         tokens.update(session, token, stamp)
@@ -1023,6 +1032,7 @@ class AsyncVecraftClient(AsyncOperations):
                     await asyncio.sleep(pause)
                     continue
                 error = _call.to_error(response.status_code, response.content, request_id)
+                tries.failed(error)
                 if added and self._last_write and _call.refuses_token(error):
                     # The server has another history now, in which that write may not exist.
                     added = self._last_write.forget(added)
@@ -1044,15 +1054,15 @@ class AsyncVecraftClient(AsyncOperations):
                 if self._last_write and call.writes:
                     self._last_write.update(written, token, 0)
                 if not passing(response.status_code, _call.error_code(response.content)):
-                    raise error
+                    raise tries.last(error)
                 if error.progress and not call.follows_progress:
-                    raise error
+                    raise tries.last(error)
                 if error.progress:
                     # The model is idle until the request is back, so Retry-After does not apply.
                     pauses, received = Pauses(self._retries), None
             pause = pauses.next(received)
             if pause is None:
-                raise error
+                raise tries.last(error)
             await asyncio.sleep(pause)
 
     async def _exchange(

@@ -63,7 +63,8 @@ class Call(Generic[T]):
     def all_headers(
         self, request_id: str, token: str | None, default_level: ConsistencyLevel | None
     ) -> dict[str, str]:
-        headers = {**self.headers, "X-Request-Id": request_id}
+        # A proxy may replace the first.
+        headers = {**self.headers, "X-Request-Id": request_id, "Idempotency-Key": request_id}
         if token is not None:
             headers["X-Session-Token"] = token
         level = self.level or (default_level if self.is_read else None)

@@ -23,6 +23,7 @@ from ._bare import bare_record
 from ._checkpoint import Checkpoint
 from ._copies import Copies
 from ._fields import Fields
+from ._outcome import Tries
 from ._progress import Progress
 from ._rows import rows_of
 from ._sync import Operations
@@ -172,6 +173,8 @@ class _Upload:
         self._advanced = time.monotonic()
         self._sent: dict[Future[BatchResult | None], _Batch] = {}
         self._stopping = False
+        #: The smallest request that a proxy or the server has refused as too large.
+        self._refused_bytes = sys.maxsize
         self._next = start
         self._written = 0
         self._rejected: list[RejectedRow] = []
@@ -285,12 +288,15 @@ class _Upload:
         _set_message(error, f"row {number}{name}: {error.message}")
         return False
 
-    def _deliver(self, batch: _Batch) -> BatchResult | None:
+    def _deliver(self, batch: _Batch, part: str = "") -> BatchResult | None:
         """Sends a batch until it is stored; None when no row of it is left."""
-        request_id = f"{self._run}-{batch.start}"
-        began = time.monotonic()
+        request_id = f"{self._run}-{batch.start}{part}"
+        began, tries = time.monotonic(), Tries(writes=True)
         while batch.rows:
             rows = list(batch.rows.values())
+            size = sum(len(row.json) for row in rows)
+            if len(rows) > 1 and size >= self._refused_bytes:
+                return self._in_halves(batch, rows, part)
             call = _calls.upsert(
                 self._collection, [row.json for row in rows], ack=None, request_id=request_id
             )
@@ -309,14 +315,28 @@ class _Upload:
                     request_id=request_id,
                 )
             except InvalidArgumentError as error:
-                self._without_refused(batch, rows, error)
+                if error.status == 413 and len(rows) > 1:
+                    self._refused_bytes = min(self._refused_bytes, size)
+                else:
+                    self._without_refused(batch, rows, error)
             except (RateLimitedError, UnavailableError, OutcomeUnknownError) as error:
+                tries.failed(error)
                 if error.progress:
                     self._advanced = time.monotonic()
                 stagnation = time.monotonic() - max(began, self._advanced)
                 if self._stopping or stagnation > _PATIENCE_SECONDS:
-                    raise
+                    raise tries.last(error) from error.__cause__
         return None
+
+    def _in_halves(self, batch: _Batch, rows: list[_Row], part: str) -> BatchResult | None:
+        middle = len(rows) // 2
+        first, second = (
+            self._deliver(replace(batch, rows={row.id: row for row in half}), part + name)
+            for name, half in (("a", rows[:middle]), ("b", rows[middle:]))
+        )
+        if first is None or second is None:
+            return first or second
+        return replace(second, results=first.results + second.results)
 
     def _without_refused(
         self, batch: _Batch, rows: list[_Row], error: InvalidArgumentError
@@ -370,7 +390,11 @@ class _Upload:
             advice = "the same call continues there"
         else:
             advice = f"continue with start={rows}"
-        text = f"rows before {rows} are stored; {advice}" if rows else "no row is stored"
+        text = f"rows before {rows} are stored; {advice}"
+        if not rows:
+            is_open = isinstance(error, VecraftError) and error.code == "outcome_unknown"
+            is_open = is_open or self._refused_bytes < sys.maxsize
+            text = "some rows may be stored; repeat the upload" if is_open else "no row is stored"
         if isinstance(error, VecraftError):
             _set_message(error, f"{error.message}; {text}")
         else:

@@ -424,6 +424,16 @@ def tenant_name(value: Any) -> str:
     return text
 
 
+_FRAMING_HEADERS = (
+    "connection",
+    "content-length",
+    "expect",
+    "host",
+    "transfer-encoding",
+    "upgrade",
+)
+
+
 def header(value: Any, field: str) -> str:
     """A text that is sent as a header, without the line end that it may have from a file."""
     text = value.strip() if isinstance(value, str) else ""
@@ -431,6 +441,15 @@ def header(value: Any, field: str) -> str:
         # The value may be a secret.
         raise refused("printable ASCII characters are needed", field)
     return text
+
+
+def headers(given: Mapping[str, str]) -> dict[str, str]:
+    """Further headers, with their names in lower case."""
+    for name in given:
+        is_token = name.isascii() and name.replace("-", "").replace("_", "").isalnum()
+        if not is_token or name.lower() in _FRAMING_HEADERS:
+            raise refused(f"the header {name!r} cannot be set", "headers")
+    return {name.lower(): header(value, name) for name, value in given.items()}
 
 
 def moment_of(value: Any, field: str = "as_of") -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -20,7 +21,7 @@ PASSING_CODES = frozenset(
         "audit_unavailable",
     }
 )
-_PROXY_STATUSES = frozenset({502, 503, 504})
+_PROXY_STATUSES = frozenset({429, 502, 503, 504})
 
 
 @dataclass(frozen=True)
@@ -28,6 +29,9 @@ class RetryPolicy:
     """How patient a client is. A repeated try has the request id of the first.
 
     Attempts and time are counted again from each answer that reports the progress of a slow model.
+
+    With the default policy, a client that has reached its server before tries for the whole time,
+    which outlasts a restart.
 
     Attributes:
         attempts: how often a call is tried at most, 1 for no repetition.
@@ -40,6 +44,15 @@ class RetryPolicy:
     total_seconds: float = 30.0
     first_pause_seconds: float = 0.05
     longest_pause_seconds: float = 2.0
+
+
+_DEFAULT = RetryPolicy()
+_UNTIL_THE_END = RetryPolicy(attempts=sys.maxsize)
+
+
+def after_contact(policy: RetryPolicy) -> RetryPolicy:
+    """The policy of a client that has reached its server."""
+    return _UNTIL_THE_END if policy == _DEFAULT else policy
 
 
 def passing(status: int, code: str | None) -> bool:

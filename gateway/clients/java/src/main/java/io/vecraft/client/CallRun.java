@@ -2,12 +2,14 @@ package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -31,6 +33,7 @@ final class CallRun<T> {
 
   private static final Duration SERVER_TIME_MAX = Duration.ofMinutes(5);
   private static final String TIME_LIMIT = "X-Timeout-Ms";
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
   private final Connection connection;
   private final Call<T> call;
@@ -51,6 +54,9 @@ final class CallRun<T> {
 
   /** Whether an attempt has timed out here, so that the server is to answer before that. */
   private volatile boolean hurries;
+
+  /** Whether an attempt of a write may have been applied, whatever later ones report. */
+  private volatile boolean isOpen;
 
   /** The credential of the current attempt. */
   private volatile String bearer = "";
@@ -84,7 +90,7 @@ final class CallRun<T> {
 
   private static RetryPolicy.Pauses pauses(Connection connection, Call<?> call) {
     return (call.request().isRepeated() ? connection.settings().retries() : RetryPolicy.NONE)
-        .pauses();
+        .pauses(connection.hasReachedServer());
   }
 
   CompletableFuture<T> result() {
@@ -142,8 +148,15 @@ final class CallRun<T> {
   }
 
   private void send() {
+    connection
+        .turns()
+        .begin(() -> sendInTurn().whenComplete((response, failure) -> connection.turns().end()));
+  }
+
+  /** Returns what ends when the attempt no longer needs its connection. */
+  private CompletableFuture<?> sendInTurn() {
     if (result.isDone()) {
-      return;
+      return result;
     }
     try {
       HttpRequest request = request();
@@ -175,8 +188,10 @@ final class CallRun<T> {
       if (result.isDone()) {
         sent.cancel(true);
       }
+      return sent;
     } catch (RuntimeException | Error e) {
       result.completeExceptionally(e);
+      return result;
     }
   }
 
@@ -218,8 +233,9 @@ final class CallRun<T> {
     } else {
       http.method(request.method(), HttpRequest.BodyPublishers.noBody());
     }
+    settings.headers().forEach(http::setHeader);
     if (!bearer.isEmpty()) {
-      http.header("Authorization", "Bearer " + bearer);
+      http.setHeader("Authorization", "Bearer " + bearer);
     }
     for (Map.Entry<String, String> header : request.headers().entrySet()) {
       try {
@@ -234,6 +250,10 @@ final class CallRun<T> {
   private HttpRequest request() {
     HttpRequest.Builder request = http(connection, call.request(), bearer);
     request.setHeader("X-Request-Id", requestId);
+    if (!call.request().headers().containsKey(IDEMPOTENCY_KEY)) {
+      // A proxy may replace the first.
+      request.setHeader(IDEMPOTENCY_KEY, requestId);
+    }
     Duration timeout = connection.settings().timeout();
     if ((timeout.compareTo(SERVER_TIME) > 0 || (hurries && timeout.compareTo(SERVER_TIME) < 0))
         && connection.asksForTime()
@@ -263,7 +283,9 @@ final class CallRun<T> {
     Duration atLeast = retryAfter(response);
     if (response.status() < 400) {
       Answer answer = answer(response);
+      connection.reachedServer();
       note(answer.token(), answer.stamp());
+      keepOpen(answer.body());
       T value = parsed(answer);
       if (!call.isUndecided().test(value) || !repeats(atLeast)) {
         ResponseWarning.of(answer.body())
@@ -273,6 +295,7 @@ final class CallRun<T> {
       return;
     }
     Failure failure = Failure.of(response.status(), response.body(), requestId);
+    noteOutcome(failure);
     if (!added.isEmpty() && refusesToken(failure)) {
       // The server has another history now, in which that write may not exist.
       added = connection.lastWrite().map(last -> last.forget(added)).orElse("");
@@ -295,7 +318,28 @@ final class CallRun<T> {
         atLeast = Duration.ZERO;
       }
       if (!RetryPolicy.mayPass(failure.code()) || !repeats(atLeast)) {
-        result.completeExceptionally(failure.exception().withRetryAfter(atLeast));
+        result.completeExceptionally(last(failure).withRetryAfter(atLeast));
+      }
+    }
+  }
+
+  private void noteOutcome(Failure failure) {
+    isOpen = isOpen || (call.kind() == Call.Kind.WRITE && failure.leavesOpen());
+  }
+
+  private VecraftException last(Failure failure) {
+    return (isOpen ? failure.afterOpenAttempt() : failure).exception();
+  }
+
+  /** A record that this attempt could not write may have been written by an earlier one. */
+  private void keepOpen(JsonNode body) {
+    List<JsonNode> items = call.kind() == Call.Kind.WRITE ? body.findParents("outcome") : List.of();
+    boolean wasOpen = isOpen;
+    for (JsonNode item : items) {
+      String outcome = item.path("outcome").asText();
+      isOpen = isOpen || outcome.equals("outcome_unknown");
+      if (wasOpen && outcome.equals("unavailable")) {
+        ((ObjectNode) item).put("outcome", "outcome_unknown");
       }
     }
   }
@@ -307,7 +351,7 @@ final class CallRun<T> {
         () -> connection.settings().credential().after(bearer),
         token -> {
           if (token.equals(bearer)) {
-            result.completeExceptionally(refusal.exception());
+            result.completeExceptionally(last(refusal));
           } else {
             bearer = token;
             send();
@@ -331,7 +375,7 @@ final class CallRun<T> {
     JsonNode body = Json.parse(response.body());
     if (!body.isObject() || response.status() >= 300) {
       String to = response.header("Location").map(at -> ", a redirect to " + at).orElse("");
-      throw Failure.notVecraft(response.status(), requestId, to).exception();
+      throw last(Failure.notVecraft(response.status(), requestId, to));
     }
     return new Answer(response, body, requestId);
   }
@@ -371,9 +415,12 @@ final class CallRun<T> {
     hurries = hurries || (cause instanceof HttpTimeoutException && call.kind() != Call.Kind.READ);
     if (!(cause instanceof IOException broken)) {
       result.completeExceptionally(cause);
-    } else if (isDistrusted(cause) || !repeats(Duration.ZERO)) {
-      Endpoint endpoint = connection.settings().endpoint();
-      result.completeExceptionally(Failure.of(broken, endpoint, requestId).exception());
+      return;
+    }
+    Failure failure = Failure.of(broken, connection.settings().endpoint(), requestId);
+    noteOutcome(failure);
+    if (isDistrusted(cause) || !repeats(Duration.ZERO)) {
+      result.completeExceptionally(failure.exception());
     }
   }
 

@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ final class Connection implements AutoCloseable {
   private final Optional<LastWrite> lastWrite;
   private final ExecutorService threads;
   private final ScheduledThreadPoolExecutor timer;
+  private final Turns turns;
   private final Set<CallRun<?>> running = ConcurrentHashMap.newKeySet();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -49,6 +51,8 @@ final class Connection implements AutoCloseable {
 
   /** Whether attempts ask the server for more time than it takes by itself. */
   private volatile boolean asksForTime = true;
+
+  private volatile boolean hasReachedServer;
 
   /**
    * Made at its first use, because that loads TLS and most programs need only {@link #direct}. Null
@@ -66,6 +70,7 @@ final class Connection implements AutoCloseable {
   record Settings(
       Endpoint endpoint,
       BearerSource credential,
+      Map<String, String> headers,
       Duration timeout,
       RetryPolicy retries,
       Optional<SSLContext> tls,
@@ -90,6 +95,7 @@ final class Connection implements AutoCloseable {
     threads =
         new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    turns = new Turns(threads);
     timer = new ScheduledThreadPoolExecutor(1, factory);
     timer.setRemoveOnCancelPolicy(true);
     direct =
@@ -143,6 +149,18 @@ final class Connection implements AutoCloseable {
   /** Runs what blocks, such as an upload. */
   Executor threads() {
     return threads;
+  }
+
+  Turns turns() {
+    return turns;
+  }
+
+  boolean hasReachedServer() {
+    return hasReachedServer;
+  }
+
+  void reachedServer() {
+    hasReachedServer = true;
   }
 
   boolean asksForTime() {

@@ -117,6 +117,27 @@ record Failure(
         : field;
   }
 
+  /** Whether the request may have been carried out. The error of a proxy does not say. */
+  boolean leavesOpen() {
+    if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+      return false;
+    }
+    return exception() instanceof OutcomeUnknownException || code.startsWith("http_5");
+  }
+
+  /** The failure of a write of which some attempt {@link #leavesOpen} what it has done. */
+  Failure afterOpenAttempt() {
+    // The journal has these as the outcome of the first attempt.
+    if (code.equals("conflict")
+        || code.equals("record_not_found")
+        || exception() instanceof OutcomeUnknownException) {
+      return this;
+    }
+    String more = "the write may have been applied; its last attempt ended with %s: %s";
+    return new Failure(
+        status, "outcome_unknown", more.formatted(code, reason), field, requestId, cause);
+  }
+
   String text() {
     return reason
         + (field.isEmpty() ? "" : " (" + field + ")")

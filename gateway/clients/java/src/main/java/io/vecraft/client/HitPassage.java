@@ -1,10 +1,13 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of a record's text as a search has chosen it.
@@ -27,6 +30,12 @@ public record HitPassage(
    */
   public Optional<String> heading() {
     return LaterParts.heading(passage);
+  }
+
+  @JsonProperty(value = "heading", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private @Nullable String headingOrNull() {
+    return heading().orElse(null);
   }
 
   static List<HitPassage> listOf(JsonNode passages) {

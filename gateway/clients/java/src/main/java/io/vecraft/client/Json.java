@@ -1,8 +1,10 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.core.JsonGenerationException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -13,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -39,7 +43,7 @@ final class Json {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-          .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .enable(StreamWriteFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
   private Json() {}
@@ -93,7 +97,9 @@ final class Json {
     if (value == null) {
       out.writeNull();
     } else if (value instanceof CharSequence || value instanceof Character) {
-      out.writeString(text(value.toString()));
+      // Jackson would escape surrogates, and some of its versions combine them wrongly.
+      byte[] text = text(value.toString()).getBytes(StandardCharsets.UTF_8);
+      out.writeUTF8String(text, 0, text.length);
     } else if (value instanceof Number number) {
       writeNumber(out, number);
     } else if (value instanceof Boolean is) {
@@ -102,7 +108,11 @@ final class Json {
       writeMap(out, map, marksTimes, depth);
     } else if (value instanceof float[] vector) {
       writeVector(out, vector);
-    } else if (value instanceof Iterable<?> items) {
+    } else if (isJacksonTree(value.getClass())) {
+      write(out, tree(value), marksTimes, depth);
+    } else if (value instanceof Record record) {
+      writeMap(out, JavaRecords.fields(record), marksTimes, depth);
+    } else if (value instanceof Iterable<?> items && !(value instanceof Path)) {
       writeItems(out, items, marksTimes, depth);
     } else if (value.getClass().isArray()) {
       List<@Nullable Object> items = new ArrayList<>();
@@ -116,7 +126,9 @@ final class Json {
       write(out, optional.orElse(null), marksTimes, depth);
     } else if (value instanceof Enum<?> constant) {
       out.writeString(constant.name());
-    } else if (value instanceof UUID || value instanceof LocalTime) {
+    } else if (value instanceof UUID
+        || value instanceof LocalTime
+        || value.getClass().getName().equals("java.sql.Time")) {
       out.writeString(value.toString());
     } else {
       String time = time(value);
@@ -136,13 +148,51 @@ final class Json {
     for (Map.Entry<?, ?> entry : Fields.inOrder(map).entrySet()) {
       String name = String.valueOf(entry.getKey());
       try {
-        out.writeFieldName(text(name));
+        if (entry.getKey() == null) {
+          throw new Refusal("", "a key is null");
+        }
+        writeName(out, name);
         write(out, entry.getValue(), marksTimes, depth + 1);
       } catch (Refusal refusal) {
         throw refusal.within("." + name);
       }
     }
     out.writeEndObject();
+  }
+
+  private static void writeName(JsonGenerator out, String name) throws IOException {
+    try {
+      out.writeFieldName(new SerializedString(text(name)));
+    } catch (JsonGenerationException e) {
+      throw new Refusal("", "two keys have this text");
+    }
+  }
+
+  /** Also of Jackson 3 or of a relocated copy. Such a node iterates without its keys and values. */
+  private static boolean isJacksonTree(@Nullable Class<?> type) {
+    return type != null
+        && (type.getName().endsWith(".databind.JsonNode") || isJacksonTree(type.getSuperclass()));
+  }
+
+  private static @Nullable Object tree(Object node) {
+    if (node instanceof JsonNode own && own.isContainerNode()) {
+      Map<String, JsonNode> fields = new LinkedHashMap<>();
+      own.properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
+      List<JsonNode> items = new ArrayList<>();
+      own.forEach(items::add);
+      return own.isObject() ? fields : items;
+    }
+    if (node instanceof JsonNode own && own.isNumber()) {
+      return own.numberValue();
+    }
+    try {
+      return MAPPER
+          .readerFor(Object.class)
+          .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .readValue(node.toString());
+    } catch (IOException e) {
+      throw new Refusal("", "the node of Jackson has no value");
+    }
   }
 
   private static void writeItems(
@@ -184,9 +234,15 @@ final class Json {
       out.writeNumber(decimal);
     } else if (number instanceof BigInteger integer) {
       out.writeNumber(integer);
-    } else {
-      // Also the counters of java.util.concurrent.atomic.
+    } else if (number instanceof Long || number instanceof Integer) {
       out.writeNumber(number.longValue());
+    } else {
+      // Only the text of another class says whether it has a fraction, or more than 64 bits.
+      try {
+        out.writeNumber(new BigDecimal(number.toString()));
+      } catch (NumberFormatException e) {
+        throw new Refusal("", number + " is not a number that JSON has");
+      }
     }
   }
 
@@ -211,12 +267,15 @@ final class Json {
       return date + "T00:00:00Z";
     }
     if (value instanceof Date date) {
-      return Instant.ofEpochMilli(date.getTime()).toString();
+      // A date of JDBC is a day, whose midnight in this zone may lie in another day of UTC.
+      return date.getClass().getName().equals("java.sql.Date")
+          ? time(LocalDate.parse(date.toString()))
+          : date.toInstant().toString();
     }
     throw new Refusal(
         "",
         value.getClass().getName()
-            + " has no place in JSON; use text, a number, boolean, time, list or map");
+            + " has no place in JSON; use text, a number, boolean, time, list, map or record");
   }
 
   /** Text that UTF-8 can carry: without half of a surrogate pair. */

@@ -18,7 +18,10 @@ import java.util.function.LongSupplier;
  */
 public record RetryPolicy(
     int attempts, Duration total, Duration firstPause, Duration longestPause) {
-  /** Up to 8 attempts within 30 seconds. */
+  /**
+   * Up to 8 attempts within 30 seconds. A client that has reached its server before continues for
+   * the whole time, which outlasts a restart.
+   */
   public static final RetryPolicy DEFAULT =
       new RetryPolicy(8, Duration.ofSeconds(30), Duration.ofMillis(50), Duration.ofSeconds(2));
 
@@ -39,6 +42,7 @@ public record RetryPolicy(
           "rerank_unavailable",
           "audit_unavailable",
           // Of proxies.
+          "http_429",
           "http_502",
           "http_503",
           "http_504");
@@ -58,8 +62,12 @@ public record RetryPolicy(
   }
 
   /** The pauses of one call, which begins now. */
-  Pauses pauses() {
-    return new Pauses(this, System::nanoTime);
+  Pauses pauses(boolean hasReachedServer) {
+    RetryPolicy policy =
+        hasReachedServer && equals(DEFAULT)
+            ? new RetryPolicy(Integer.MAX_VALUE, total, firstPause, longestPause)
+            : this;
+    return new Pauses(policy, System::nanoTime);
   }
 
   /** The pauses between the attempts of one call; for use by one thread at a time. */

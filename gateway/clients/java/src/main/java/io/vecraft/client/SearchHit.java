@@ -1,5 +1,7 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.Collections;
@@ -94,20 +96,31 @@ public record SearchHit(StoredRecord record, double score, double distance) {
     return record.metadata();
   }
 
+  /** The metadata as a record of Java; see {@link StoredRecord#as}. */
+  public <T> T as(Class<T> type) {
+    return record.as(type);
+  }
+
   /**
    * The score in each source that found it, such as {@code text} and {@code vector}; none in a
    * plain search by vector.
    */
+  @JsonProperty(value = "scores", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public Map<String, Double> scores() {
     return LaterParts.of(this).scores();
   }
 
   /** The passages in which the words occur, by field. */
+  @JsonProperty(value = "highlights", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public Map<String, List<Passage>> highlights() {
     return LaterParts.of(this).highlights();
   }
 
   /** The best parts of its text, the best first, in a collection with passages. */
+  @JsonProperty(value = "passages", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public List<HitPassage> passages() {
     return LaterParts.of(this).passages();
   }
@@ -120,6 +133,19 @@ public record SearchHit(StoredRecord record, double score, double distance) {
   /** Its number in an {@link PageOptions#orderByEachValue order by each value}. */
   public Optional<BigDecimal> orderValue() {
     return LaterParts.of(this).orderValue();
+  }
+
+  // Jackson reads an Optional only with a further module.
+  @JsonProperty(value = "group", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private @Nullable Object groupOrNull() {
+    return group().orElse(null);
+  }
+
+  @JsonProperty(value = "orderValue", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private @Nullable BigDecimal orderValueOrNull() {
+    return orderValue().orElse(null);
   }
 
   @Override

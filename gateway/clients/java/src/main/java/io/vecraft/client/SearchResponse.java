@@ -1,5 +1,7 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,11 +48,15 @@ public record SearchResponse(
   }
 
   /** The facets, by field. */
+  @JsonProperty(value = "facets", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public Map<String, Facet> facets() {
     return LaterParts.facets(this);
   }
 
   /** The words that were taken for typos, each with its correction. */
+  @JsonProperty(value = "corrections", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public Map<String, String> corrections() {
     return LaterParts.corrections(hits);
   }
@@ -92,6 +98,19 @@ public record SearchResponse(
   @Override
   public Iterator<SearchHit> iterator() {
     return hits.iterator();
+  }
+
+  // Jackson reads an Optional only with a further module.
+  @JsonProperty(value = "total", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private @Nullable Total totalOrNull() {
+    return total().orElse(null);
+  }
+
+  @JsonProperty(value = "nextId", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private @Nullable String nextIdOrNull() {
+    return nextId().orElse(null);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
@@ -29,13 +31,26 @@ public record StoredRecord(
   }
 
   /** The named vectors, which come with the vector. */
+  @JsonProperty(value = "vectors", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public Map<String, VectorValue> vectors() {
     return LaterParts.vectors(this);
   }
 
   /** The vectors of its passages, if it was read by id or in a scroll, and with its vector. */
+  @JsonProperty(value = "passages", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
   public List<PassageVector> passages() {
     return LaterParts.passages(this);
+  }
+
+  /**
+   * The metadata as a record of Java, or as a bean. Fields that the class lacks are left out.
+   *
+   * @throws InvalidArgumentException if a value does not fit, or a primitive component has none
+   */
+  public <T> T as(Class<T> type) {
+    return JavaRecords.of(metadata, type);
   }
 
   static StoredRecord of(JsonNode record) {

@@ -1,6 +1,5 @@
 package io.vecraft.client;
 
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -12,7 +11,8 @@ import java.util.function.Consumer;
  *     of text
  * @param concurrency the number of requests in flight
  * @param requestId begins the request ids of the batches. An upload that is repeated with the same
- *     one, the same records and the same batches writes nothing twice
+ *     one, the same records and the same batches writes nothing twice. If it is empty, each upload
+ *     draws its own
  * @param onProgress is called after each batch, by one thread at a time
  */
 public record UploadOptions(
@@ -26,12 +26,17 @@ public record UploadOptions(
     if (batchRecords < 1 || batchBytes < 1 || concurrency < 1) {
       throw Failure.invalid("options", "an upload needs sizes of 1 and more");
     }
-    Checks.requestId(requestId);
+    if (!requestId.isEmpty()) {
+      Checks.requestId(requestId);
+    }
   }
 
-  /** 1,000 records or 4 MiB to a request, 4 requests in flight, and a new request id. */
+  /**
+   * 1,000 records or 4 MiB to a request, 4 requests in flight, and a new request id for each
+   * upload.
+   */
   public static UploadOptions create() {
-    return new UploadOptions(1_000, 4L << 20, 4, UUID.randomUUID().toString(), report -> {});
+    return new UploadOptions(1_000, 4L << 20, 4, "", report -> {});
   }
 
   /** Changes the number of records of a request. */

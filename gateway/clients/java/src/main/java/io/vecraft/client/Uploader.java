@@ -5,9 +5,12 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,9 @@ final class Uploader {
   private UploadReport report = new UploadReport(0, 0, 0, 0);
   private volatile @Nullable RuntimeException failure;
 
+  /** The smallest batch that a proxy or the server has refused as too large. */
+  private final AtomicLong refusedBytes = new AtomicLong(Long.MAX_VALUE);
+
   /** The record that begins the next batch, because the one before it has its id. */
   private @Nullable Upsert held;
 
@@ -46,13 +52,19 @@ final class Uploader {
     this.operations = operations;
     this.collection = collection;
     this.records = records;
-    this.options = options;
+    this.options =
+        options.requestId().isEmpty() ? options.requestId(UUID.randomUUID().toString()) : options;
     this.lookup = new PassageLookup(operations, collection);
     this.free = new Semaphore(options.concurrency());
   }
 
   /** The records of one request; {@code first} is the place of the first one in the stream. */
-  private record Batch(long first, Set<String> ids, List<byte[]> records, long bytes) {}
+  private record Batch(long first, Set<String> ids, List<byte[]> records, long bytes) {
+    Batch part(int from, int to) {
+      List<byte[]> some = records.subList(from, to);
+      return new Batch(first + from, ids, some, some.stream().mapToLong(json -> json.length).sum());
+    }
+  }
 
   /**
    * Writes all records, and closes the stream.
@@ -150,35 +162,71 @@ final class Uploader {
   }
 
   private void send(Batch batch, long number) {
-    String requestId = options.requestId() + "-" + number;
     idsInFlight.addAll(batch.ids());
+    write(batch, options.requestId() + "-" + number)
+        .whenComplete((none, thrown) -> {
+          if (thrown == null) {
+            batch.ids().forEach(idsInFlight::remove);
+          } else {
+            Throwable cause = cause(thrown);
+            failure =
+                cause instanceof RuntimeException e
+                    ? e
+                    : new IllegalStateException("the outcome of a batch was lost: " + cause, cause);
+          }
+          free.release();
+        });
+  }
+
+  /** Ends when the outcome is in the report, or is the failure of the upload. */
+  private CompletableFuture<Void> write(Batch batch, String requestId) {
+    boolean canBeHalved = batch.records().size() > 1;
+    if (canBeHalved && batch.bytes() >= refusedBytes.get()) {
+      return inHalves(batch, requestId);
+    }
     CompletableFuture<BatchResult> call =
         operations.batch(
             collection, batch.records(), batch.first(), WriteOptions.DEFAULT.requestId(requestId));
     inFlight.add(call);
-    call.whenComplete((result, thrown) -> {
-      try {
-        inFlight.remove(call);
-        if (thrown != null) {
-          fail(thrown, batch, requestId);
-        } else if (!result.undecided().isEmpty()) {
-          String reason = "it is unknown whether a part of a batch is written";
-          fail(
-              new Failure(503, "outcome_unknown", reason, "", requestId, null).exception(),
-              batch,
-              requestId);
-        } else {
-          batch.ids().forEach(idsInFlight::remove);
-          add(batch, result);
-        }
-      } catch (RuntimeException e) {
-        failure = e;
-      } catch (Error e) {
-        failure = new IllegalStateException("the outcome of a batch was lost: " + e, e);
-      } finally {
-        free.release();
-      }
-    });
+    return call.handle(
+            (result, thrown) -> {
+              inFlight.remove(call);
+              if (thrown != null
+                  && canBeHalved
+                  && cause(thrown) instanceof VecraftException e
+                  && e.status() == 413) {
+                refusedBytes.accumulateAndGet(batch.bytes(), Math::min);
+                return inHalves(batch, requestId);
+              }
+              if (thrown != null) {
+                fail(thrown, batch, requestId);
+              } else if (!result.undecided().isEmpty()) {
+                String reason = "it is unknown whether a part of a batch is written";
+                fail(
+                    new Failure(503, "outcome_unknown", reason, "", requestId, null).exception(),
+                    batch,
+                    requestId);
+              } else {
+                add(batch, result);
+              }
+              return CompletableFuture.<Void>completedFuture(null);
+            })
+        .thenCompose(rest -> rest);
+  }
+
+  /** A repeated upload meets the same limit, and so gives its halves the same ids. */
+  private CompletableFuture<Void> inHalves(Batch batch, String requestId) {
+    int size = batch.records().size();
+    return write(batch.part(0, size / 2), requestId + "a")
+        .thenCompose(none ->
+            failure == null
+                ? write(batch.part(size / 2, size), requestId + "b")
+                : CompletableFuture.<Void>completedFuture(null));
+  }
+
+  private static Throwable cause(Throwable thrown) {
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : null;
+    return cause == null ? thrown : cause;
   }
 
   private void add(Batch batch, BatchResult result) {

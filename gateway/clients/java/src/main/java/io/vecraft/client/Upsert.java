@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Upsert.of("dune", 0.9f, 0.1f, 0.3f).with("title", "Dune").with("year", 1965)
  * }</pre>
  *
- * <p>Metadata may be texts, numbers, booleans, null, lists, arrays, maps, enums and times of {@code
- * java.time}. Times become RFC 3339 text, in UTC where they have no zone.
+ * <p>Metadata may be texts, numbers, booleans, null, lists, arrays, maps, records, trees of
+ * Jackson, enums and times of {@code java.time}. Times become RFC 3339 text, in UTC where they have
+ * no zone.
  */
 public final class Upsert {
   /** Instead of an id: the server makes one, for {@link Operations#insert} alone. */
@@ -98,6 +99,11 @@ public final class Upsert {
   /** Sets the whole metadata. */
   public Upsert metadata(Map<String, ?> all) {
     return new Upsert(id, fields, Fields.copy(all));
+  }
+
+  /** Sets the whole metadata to the components of a record; see {@link StoredRecord#as}. */
+  public Upsert metadata(Record all) {
+    return metadata(JavaRecords.fields(all));
   }
 
   /** Writes only if no record has the id. */

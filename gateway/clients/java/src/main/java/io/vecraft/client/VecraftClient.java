@@ -3,6 +3,7 @@ package io.vecraft.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -110,6 +112,7 @@ public final class VecraftClient extends Operations implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("io.vecraft.client");
 
     private final Map<String, String> environment;
+    private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private @Nullable String endpoint;
     private @Nullable String apiKey;
     private @Nullable Path tokenFile;
@@ -195,6 +198,18 @@ public final class VecraftClient extends Operations implements AutoCloseable {
       return this;
     }
 
+    /** Adds a header to every request, for a proxy for example. The client's own headers win. */
+    public Builder header(String name, String value) {
+      String text = Checks.header(value, name);
+      try {
+        HttpRequest.newBuilder().header(name, text);
+      } catch (IllegalArgumentException e) {
+        throw Failure.invalid(name, "the header cannot be set: " + e.getMessage());
+      }
+      headers.put(name, text);
+      return this;
+    }
+
     /** How often and how long failed calls are repeated. */
     public Builder retries(RetryPolicy policy) {
       retries = policy;
@@ -241,6 +256,7 @@ public final class VecraftClient extends Operations implements AutoCloseable {
               new Connection.Settings(
                   server,
                   credential(),
+                  Map.copyOf(headers),
                   timeout,
                   retries,
                   shared.isPresent() ? tls : tls.or(() -> authorities.map(Builder::trusting)),

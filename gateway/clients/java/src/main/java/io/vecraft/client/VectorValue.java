@@ -1,5 +1,6 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,6 +74,7 @@ public final class VectorValue {
   }
 
   /** The value as the API has it. */
+  @JsonValue
   Object json() {
     return switch (kind) {
       case DENSE -> values();
