@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -22,7 +23,8 @@ import java.util.function.Supplier;
 /**
  * Upserts batches into a collection, several at the same time and never more than that. A batch is
  * done when every record of it is acknowledged; one whose records went to several partitions and
- * reached only some of them is sent again with the same request id.
+ * reached only some of them is sent again with the same request id. One that is too large is sent
+ * in halves.
  *
  * <p>Records of the same id are written in the order of their batches: a batch waits while one with
  * an id of its own is in flight.
@@ -43,6 +45,9 @@ public final class ImportWriter implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicReference<Optional<Throwable>> failure =
       new AtomicReference<>(Optional.empty());
+
+  /** The smallest body that a proxy or the server has refused as too large. */
+  private final AtomicInteger refusedBytes = new AtomicInteger(Integer.MAX_VALUE);
 
   /** Whether the server is of a release that takes no vectors as base64. */
   private volatile boolean needsNumbers;
@@ -120,13 +125,26 @@ public final class ImportWriter implements AutoCloseable {
   }
 
   private void write(Batch batch) {
-    try {
-      deliver(batch);
-      done.accept(batch);
-      batch.ids().forEach(inFlight::remove);
-    } catch (ApiException e) {
-      throw refused.apply(batch, e);
+    deliverInParts(batch);
+    done.accept(batch);
+    batch.ids().forEach(inFlight::remove);
+  }
+
+  private void deliverInParts(Batch batch) {
+    List<Batch> halves =
+        batch.body().length < refusedBytes.get() ? List.of() : BatchHalves.of(batch);
+    if (halves.isEmpty()) {
+      try {
+        deliver(batch);
+      } catch (ApiException e) {
+        halves = e.status() == 413 ? BatchHalves.of(batch) : List.of();
+        if (halves.isEmpty()) {
+          throw refused.apply(batch, e);
+        }
+        refusedBytes.accumulateAndGet(batch.body().length, Math::min);
+      }
     }
+    halves.forEach(this::deliverInParts);
   }
 
   /** Waits until everything handed over is acknowledged. */
