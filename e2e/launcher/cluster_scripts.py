@@ -58,6 +58,9 @@ def test_filters_and_changing_data_are_measured_with_their_recall(program):
         check=True,
     )
 
-    rows = json.loads((program.directory / "report.json").read_text())["live"]
-    assert len(rows) == 19
+    report = json.loads((program.directory / "report.json").read_text())
+    rows, goals = report["live"], {row["comparison"]: row["result"] for row in report["goals"]}
+    assert len(rows) == 21
+    assert goals["share of queries whose pages repeat a record"] == 0
+    assert 0 < goals["bytes for a small patch of 20 kB"] < 1_000
     assert min(row["vecraft recall"] for row in rows if row["vecraft recall"] != "") > 0.9

@@ -8,6 +8,7 @@ import json
 import os
 import time
 import uuid
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -18,7 +19,15 @@ Metadata = dict[str, Any]
 Record = tuple[int, list[float], Metadata]
 
 # Vecraft can declare neither the place nor the array. No database indexes the field `source`.
-DECLARED = {"percent": "integer", "kind": "keyword", "groups": "keyword", "at": "integer"}
+DECLARED = {
+    "percent": "integer",
+    "kind": "keyword",
+    "topic": "keyword",
+    "groups": "keyword",
+    "at": "integer",
+}
+WARM_UP_PERIODS_MAX = 20
+COMPILING_CORES_MAX = 0.05
 EARTH_RADIUS_M = 6_371_008.8
 
 
@@ -31,16 +40,21 @@ class Condition:
     operand: Any
 
 
-def cpu_seconds(pid: int) -> float:
-    """The processor time of the threads that a process has now, without a JVM's compilers."""
-    nanos = 0
-    for task in Path(f"/proc/{pid}/task").iterdir():
-        try:
-            if "CompilerThre" not in (task / "comm").read_text():
-                nanos += int((task / "schedstat").read_text().split()[0])
-        except (FileNotFoundError, ProcessLookupError):
-            continue
-    return nanos / 1e9
+class ProcessClock:
+    """The processor time of a process. A thread that has ended counts as it was last seen."""
+
+    def __init__(self, pid: int) -> None:
+        self.tasks = Path(f"/proc/{pid}/task")
+        self.nanos: dict[tuple[str, bool], int] = {}
+
+    def seconds(self, *, of_compilers: bool = False) -> float:
+        for task in self.tasks.iterdir():
+            try:
+                compiles = "CompilerThre" in (task / "comm").read_text()
+                self.nanos[task.name, compiles] = int((task / "schedstat").read_text().split()[0])
+            except (FileNotFoundError, ProcessLookupError):
+                continue
+        return sum(n for (_, compiles), n in self.nanos.items() if compiles == of_compilers) / 1e9
 
 
 class Database:
@@ -48,6 +62,29 @@ class Database:
 
     def cpu(self) -> float:
         raise NotImplementedError
+
+    def compiling(self) -> float:
+        return 0
+
+    def timed(
+        self, requests: Sequence[Callable[[], Any]], seconds: float
+    ) -> tuple[float, list[Any]]:
+        """Milliseconds for one request, and the answers, once the compilers have rested."""
+        for _ in range(WARM_UP_PERIODS_MAX if seconds else 1):
+            compiling = self.compiling()
+            self.period(requests, seconds / 2, 1)
+            if self.compiling() - compiling <= COMPILING_CORES_MAX * seconds / 2:
+                break
+        return self.period(requests, seconds, K)
+
+    def period(
+        self, requests: Sequence[Callable[[], Any]], seconds: float, least: int
+    ) -> tuple[float, list[Any]]:
+        began, cpu = time.monotonic(), self.cpu()
+        answers: list[Any] = []
+        while len(answers) < least or time.monotonic() - began < seconds:
+            answers.append(requests[len(answers) % len(requests)]())
+        return 1e3 * (self.cpu() - cpu) / len(answers), answers
 
     def upsert(self, records: list[Record]) -> None:
         raise NotImplementedError
@@ -76,23 +113,34 @@ class Database:
 
 
 class Vecraft(Database):
-    def __init__(self, dimension: int, port: str, pid: str) -> None:
-        self.pid = int(pid)
+    def __init__(
+        self, dimension: int, port: str, pid: str, name: str = "live", **definition: Any
+    ) -> None:
+        self.clock = ProcessClock(int(pid))
+        self.path = "/v1/collections/" + name
         self.http = http.client.HTTPConnection("127.0.0.1", int(port))
-        self.call("PUT", "", {"dimension": dimension, "schema": DECLARED})
+        self.used = time.monotonic()
+        self.call("PUT", "", {"dimension": dimension, "schema": DECLARED, **definition})
 
     def call(self, method: str, path: str, body: Any = None) -> Any:
         text = None if body is None else json.dumps(body).encode()
         headers = {"Content-Type": "application/json"}
-        self.http.request(method, "/v1/collections/live" + path, text, headers)
+        if time.monotonic() - self.used > 10:
+            self.http.close()  # The server may have closed it.
+        self.http.request(
+            method, path if path.startswith("/v1/") else self.path + path, text, headers
+        )
         response = self.http.getresponse()
-        answer = json.load(response)
-        if response.status not in (200, 201):
+        answer, self.used = json.load(response), time.monotonic()
+        if response.status not in (200, 201, 202):
             raise RuntimeError(f"{path}: {answer}")
         return answer
 
     def cpu(self) -> float:
-        return cpu_seconds(self.pid)
+        return self.clock.seconds()
+
+    def compiling(self) -> float:
+        return self.clock.seconds(of_compilers=True)
 
     def upsert(self, records: list[Record]) -> None:
         rows = [{"id": str(i), "vector": vector, "metadata": data} for i, vector, data in records]
@@ -209,6 +257,7 @@ class Postgres(Database):
     def __init__(self, dimension: int, address: str) -> None:
         self.sql = importlib.import_module("psycopg").connect(address, autocommit=True)
         self.table = "vecraft_bench_" + uuid.uuid4().hex
+        self.clock = ProcessClock(self.sql.info.backend_pid)
         self.indexed = False
         for setting in (
             "hnsw.iterative_scan = strict_order",
@@ -219,11 +268,11 @@ class Postgres(Database):
             self.sql.execute("SET " + setting)
         self.sql.execute(
             f"CREATE TABLE {self.table} (id int PRIMARY KEY, v vector({dimension}), percent int,"
-            " kind text, groups text[], at int, place point, items jsonb, source text)"
+            " kind text, topic text, groups text[], at int, place point, items jsonb, source text)"
         )
 
     def cpu(self) -> float:
-        return cpu_seconds(self.sql.info.backend_pid)
+        return self.clock.seconds()
 
     def rows(self, text: str, *values: Any) -> list[Any]:
         # A prepared statement would get one plan for all selectivities.
@@ -246,7 +295,13 @@ class Postgres(Database):
 
     def settle(self) -> None:
         indexes = ["hnsw (v vector_cosine_ops)", "gin (groups)", "gin (items jsonb_path_ops)"]
-        indexes += ["gist (place)", "btree (percent)", "btree (kind)", "btree (at)"]
+        indexes += [
+            "gist (place)",
+            "btree (percent)",
+            "btree (kind)",
+            "btree (topic)",
+            "btree (at)",
+        ]
         for index in [] if self.indexed else indexes:
             self.sql.execute(f"CREATE INDEX ON {self.table} USING {index}")
         self.indexed = True
@@ -272,7 +327,7 @@ class Postgres(Database):
         ]
 
     def records(self, rest: str, *values: Any) -> list[int]:
-        columns = "id, percent, kind, groups, at, place, items, source"
+        columns = "id, percent, kind, topic, groups, at, place, items, source"
         return [
             row[0] for row in self.rows(f"SELECT {columns} FROM {{}} {rest} LIMIT {K}", *values)
         ]

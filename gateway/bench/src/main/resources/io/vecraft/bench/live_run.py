@@ -5,7 +5,6 @@ from __future__ import annotations
 import collections
 import functools
 import random
-import time
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
@@ -18,6 +17,9 @@ from live_databases import DATABASES, EARTH_RADIUS_M, Condition, Database, Metad
 
 BATCH = 500
 QUERIES = 100
+TOPICS = 20
+EMPTY_SEARCH = "search that nothing matches"
+EMPTY_COUNT = "count that nothing matches"
 # A request, and how much of the right answer a result has.
 Request = tuple[Callable[[], Any], Callable[[Any], float]]
 
@@ -27,6 +29,8 @@ class Run:
         self.database, self.queries, self.seconds = database, queries[:QUERIES], seconds
         self.vectors = vectors
         self.dice = random.Random(1)
+        self.centres = vectors[self.dice.sample(range(len(vectors)), TOPICS)]
+        self.topics = np.argmax(vectors @ self.centres.T, axis=1)
         self.metadata = [self.drawn(row) for row in range(len(vectors))]
         self.exists = np.zeros(len(vectors), dtype=bool)
         self.rows: list[Figures] = []
@@ -44,6 +48,7 @@ class Run:
         return {
             "percent": self.dice.randrange(100),
             "kind": f"k{self.dice.randrange(K)}",
+            "topic": f"t{self.topics[row]}",
             "groups": self.groups(3),
             "at": row,
             "place": self.place(),
@@ -81,25 +86,25 @@ class Run:
 
         return lambda: self.database.search(numbers, condition), recall
 
-    def note(self, name: str, cpu_ms: float, right: float | None = None) -> None:
-        progress(f"{name}: {cpu_ms:.2f} ms")
-        self.rows.append({"request": name, "cpu ms": cpu_ms, "recall": right})
+    def far_search(self, query: Any) -> Request:
+        farthest = [f"t{topic}" for topic in np.argsort(self.centres @ query)[:5]]
+        return self.search(query, Condition("any", "topic", farthest))
 
-    def measure(self, name: str, requests: Sequence[Request]) -> None:
-        """Warms up for a period, and measures the next one."""
-        for _ in range(2):
-            began, cpu, answers = time.monotonic(), self.database.cpu(), []
-            while len(answers) < K or time.monotonic() - began < self.seconds:
-                answers.append(requests[len(answers) % len(requests)][0]())
-            cpu = self.database.cpu() - cpu
+    def note(self, name: str, cpu_ms: float, right: float | None = None, empty: str = "") -> None:
+        """`empty` names the row with what such a request costs before it does any work."""
+        progress(f"{name}: {cpu_ms:.2f} ms")
+        self.rows.append({"request": name, "cpu ms": cpu_ms, "recall": right, "empty": empty})
+
+    def measure(self, name: str, requests: Sequence[Request], empty: str) -> None:
+        cpu_ms, answers = self.database.timed([send for send, _ in requests], self.seconds)
         right = [judge(answer) for (_, judge), answer in zip(requests, answers, strict=False)]
-        self.note(name, 1e3 * cpu / len(answers), float(np.mean(right)))
+        self.note(name, cpu_ms, float(np.mean(right)), empty)
 
     def searches(self, name: str, condition: Callable[[], Condition | None] = lambda: None) -> None:
-        self.measure(name, [self.search(query, condition()) for query in self.queries])
+        self.measure(name, [self.search(x, condition()) for x in self.queries], EMPTY_SEARCH)
 
     def exactly(self, name: str, request: Callable[[], Any], expected: Any) -> None:
-        self.measure(name, [(request, lambda answer: float(answer == expected))])
+        self.measure(name, [(request, lambda answer: float(answer == expected))], EMPTY_COUNT)
 
     def write(self, rows: Sequence[int]) -> None:
         for start in range(0, len(rows), BATCH):
@@ -118,12 +123,16 @@ class Run:
 
     def filters(self) -> None:
         count = int(self.exists.sum())
-        self.searches("search that nothing matches", lambda: Condition("below", "percent", 0))
+        nothing = Condition("below", "percent", 0)
+        self.searches(EMPTY_SEARCH, lambda: nothing)
         self.searches("no filter")
         for percent in (50, 10, 5, 1):
             self.searches(
                 f"{percent}% match", functools.partial(Condition, "below", "percent", percent)
             )
+        self.measure(
+            "five farthest topics", [self.far_search(x) for x in self.queries], EMPTY_SEARCH
+        )
         self.searches("any of 1,000 groups", lambda: Condition("any", "groups", self.groups(1_000)))
         self.searches(
             "radius with 0.4%", lambda: Condition("radius", "place", (self.place(), 8_000))
@@ -135,6 +144,7 @@ class Run:
         )
         half = Condition("below", "percent", 50)
         kinds = collections.Counter(one["kind"] for one in self.metadata[:count])
+        self.exactly(EMPTY_COUNT, lambda: self.database.count(nothing), 0)
         self.exactly("newest ten", self.database.newest, list(range(count - 1, count - 1 - K, -1)))
         self.exactly("count of half", lambda: self.database.count(half), self.matching(half).sum())
         self.exactly("facet", self.database.facet, kinds)
@@ -151,7 +161,9 @@ class Run:
             self.exists[end:] = False
             right.append(self.search(query, None)[1](ids))
             self.exists[:] = True
-        self.note("search and ten inserts", 1e3 * cpu / len(found), float(np.mean(right)))
+        self.note(
+            "search and ten inserts", 1e3 * cpu / len(found), float(np.mean(right)), EMPTY_SEARCH
+        )
         self.database.settle()
 
     def embedded_again(self, rows: range, times: int) -> Iterable[range]:
@@ -165,10 +177,6 @@ class Run:
         size = len(self.vectors)
         first = size - size // 25
         self.change("import of a record", [range(first)])
-        # A JVM needs longer than one period to compile a search.
-        for percent in (100, 50, 5, 1):
-            self.searches("warm-up", functools.partial(Condition, "below", "percent", percent))
-            self.rows.pop()
         self.filters()
         self.beside_inserts(range(first, size))
         self.change("upsert of an unchanged record", [range(size // 25)])

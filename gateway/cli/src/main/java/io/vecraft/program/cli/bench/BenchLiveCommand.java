@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description =
         "Measure the processor time and recall of filters and changing data, beside qdrant-edge-py"
-            + " and PostgreSQL with pgvector. It needs Linux and Python.")
+            + " and PostgreSQL with pgvector, and alone on 500,000 generated vectors. It needs Linux and Python.")
 final class BenchLiveCommand implements Callable<Integer> {
   private static final int VECTORS = 50_000;
   private static final int QUICK_VECTORS = 1_500;
@@ -66,7 +66,7 @@ final class BenchLiveCommand implements Callable<Integer> {
       int vectors = quick ? QUICK_VECTORS : VECTORS;
       harness.put("quick", quick).put("vectors", vectors);
       Path data = EmbeddingSets.one(harness, embeddings, vectors, QUERIES, DIMENSION);
-      new LiveBench(harness, data, quick ? 0 : 4)
+      new LiveBench(harness, data, quick ? 0 : 3)
           .run(only.isEmpty() ? LiveBench.SYSTEMS : only, postgres);
       return report.save(harness.finish());
     }
