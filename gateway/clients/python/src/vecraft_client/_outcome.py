@@ -51,7 +51,7 @@ class Tries:
 
 def _items(body: dict[str, Any]) -> list[dict[str, Any]]:
     """The results of a write, also those within the operations of a batch."""
-    found = []
+    found: list[dict[str, Any]] = []
     for name in ("results", "operations"):
         if isinstance(parts := body.get(name), list):
             for part in parts:
