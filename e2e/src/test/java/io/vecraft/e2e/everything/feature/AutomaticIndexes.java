@@ -1,6 +1,5 @@
 package io.vecraft.e2e.everything.feature;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.e2e.everything.Client;
@@ -63,35 +62,39 @@ public final class AutomaticIndexes implements Feature {
 
   /** Makes a shard large enough for an index, and repeats a filter until it has one. */
   private final class Scans implements Maintenance {
-    private static final int ROUNDS_MAX = 14;
-    private static final int READS = 8;
+    private static final int ROUNDS_MAX = 12;
+    private static final int READS = 30;
 
     @Override
     public boolean run(Database database, Client client) {
       String name = client.dice().one(Database.COLLECTIONS);
       String tenant = database.tenants().getLast();
       int kind = client.dice().nextInt(3);
-      client.at(
-          name,
-          tenant,
-          () ->
-              Records.upsert(
-                  client,
-                  Client.IDS.stream().map(id -> client.change(Change.UPSERT, id)).toList()));
+      // Each delete of a missing record adds a row to its shard. A tenant has one shard.
+      List<String> missing =
+          IntStream.range(0, tenant.isEmpty() ? 3_000 : 800).mapToObj(n -> "missing" + n).toList();
+      client.at(name, tenant, () -> Records.delete(client, missing));
       for (int round = 0; round < ROUNDS_MAX; round++) {
-        // Each delete of a missing record adds a row to its shard, and costs little.
-        List<String> missing = IntStream.range(0, 400).mapToObj(n -> "missing" + n).toList();
-        client.at(name, tenant, () -> Records.delete(client, missing));
-        JsonNode described = database.api().get("/collections/" + name).body();
+        if (round % 4 == 0) {
+          // Other clients delete records, and a filter that reads few counts for nothing.
+          client.at(name, tenant, () -> Records.upsert(client, allRecords(client)));
+        }
+        boolean exists =
+            database.api().get("/collections/" + name).body().findValue("automatic_indexes")
+                != null;
         for (int read = 0; read < READS; read++) {
           client.at(
               name, tenant, () -> Counts.count(client, filters(client).get(kind), client.moment()));
         }
-        if (described.findValue("automatic_indexes") != null) {
+        if (exists) {
           return true;
         }
       }
       return false;
+    }
+
+    private static List<Change> allRecords(Client client) {
+      return Client.IDS.stream().map(id -> client.change(Change.UPSERT, id)).toList();
     }
   }
 }

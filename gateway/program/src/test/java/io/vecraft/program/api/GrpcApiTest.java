@@ -781,10 +781,12 @@ class GrpcApiTest {
     Metadata headers = new Metadata();
     headers.put(REQUEST_ID, "a b");
     var stub = records().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    // Only a write depends on its request id.
+    assertThat(stub.count(CountRequest.newBuilder().setCollection("c").build())).isNotNull();
     StatusRuntimeException e =
         catchThrowableOfType(
             StatusRuntimeException.class,
-            () -> stub.count(CountRequest.newBuilder().setCollection("c").build()));
+            () -> stub.delete(DeleteRequest.newBuilder().setCollection("c").setId("none").build()));
     assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     Metadata key = new Metadata();
     key.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer nope");
