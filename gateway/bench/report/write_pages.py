@@ -315,7 +315,7 @@ FIGURES: dict[str, Callable[[], str]] = {
     "restores": lambda: whole("restores", "restores"),
     "vanish": vanish,
     "cluster": cluster,
-    "live": lambda: whole("live", "live"),
+    "live": lambda: whole("live", "live", "goals"),
     "matrix": matrix,
     "shards": lambda: latencies(read("matrix")["shards"], "shards"),
 }
