@@ -82,6 +82,21 @@ def test_an_upload_halves_its_batches():
         upload(client, "c", [{**ONE, "metadata": {"x": "x" * 2_000}}], progress=False)
 
 
+def test_a_batch_that_may_be_written_is_not_sent_again_under_other_ids():
+    keys = []
+
+    def proxy(request):
+        if request.method == "GET":
+            return ok({"name": "c", "dimension": 1, "metric": "l2", "shards": 1})
+        keys.append(request.headers["idempotency-key"])
+        return answer("413" if len(keys) > 1 else "502")
+
+    client = VecraftClient("http://test", transport=httpx.MockTransport(proxy), retries=QUICK)
+    with pytest.raises(OutcomeUnknownError):
+        upload(client, "c", [ONE, {**ONE, "id": "b"}], progress=False)
+    assert len(set(keys)) == 1
+
+
 def test_the_default_policy_uses_its_time_once_the_server_was_reached(monkeypatch):
     monkeypatch.setattr("time.sleep", lambda _: None)
     away = [answer("503 not_ready")] * 10

@@ -316,6 +316,9 @@ class _Upload:
                 )
             except InvalidArgumentError as error:
                 if error.status == 413 and len(rows) > 1:
+                    # The halves have other request ids, so they could write a row twice.
+                    if (last := tries.last(error)) is not error:
+                        raise last from error
                     self._refused_bytes = min(self._refused_bytes, size)
                 else:
                     self._without_refused(batch, rows, error)

@@ -193,7 +193,7 @@ final class Uploader {
               inFlight.remove(call);
               if (thrown != null
                   && canBeHalved
-                  && cause(thrown) instanceof VecraftException e
+                  && cause(thrown) instanceof InvalidArgumentException e
                   && e.status() == 413) {
                 refusedBytes.accumulateAndGet(batch.bytes(), Math::min);
                 return inHalves(batch, requestId);

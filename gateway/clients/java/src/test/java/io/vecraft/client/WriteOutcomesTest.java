@@ -106,6 +106,16 @@ class WriteOutcomesTest {
   }
 
   @Test
+  void aBatchThatMayBeWrittenIsNotSentAgainUnderOtherIds() {
+    try (MockServer server = new MockServer(Reply.NONE, reply("413"));
+        VecraftClient client = server.client()) {
+      assertThatThrownBy(() -> client.upload("c", List.of(ONE, Upsert.of("b", 1f)).stream()))
+          .isInstanceOf(OutcomeUnknownException.class);
+      assertThat(server.headers("Idempotency-Key").stream().distinct()).hasSize(1);
+    }
+  }
+
+  @Test
   void theDefaultPolicyUsesItsTimeOnceTheServerWasReached() {
     for (boolean reached : List.of(false, true)) {
       RetryPolicy.Pauses pauses = RetryPolicy.DEFAULT.pauses(reached);
