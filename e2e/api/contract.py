@@ -136,6 +136,7 @@ def allowed_methods(
         )
         for method in operations.keys() & METHODS
     }
+    declared |= {"HEAD"} if "GET" in declared else set()
     assert set(allow.split(", ")) == declared, f"Allow: {allow}, but documented are {declared}"
 
 

@@ -10,7 +10,7 @@ from typing import Any
 import httpx
 import pytest
 
-from program import TIMEOUT_S, Server, until
+from program import TIMEOUT_S, Server, free_port, until
 
 COLLECTION = "/collections/Plain%20HTTP"
 POINTS = f"{COLLECTION}/points"
@@ -214,3 +214,18 @@ def test_a_short_query_takes_the_direct_path_and_is_measured(
     route = re.escape('route="POST /collections/{collection}/points/query",status="200"')
     assert metric(rf"vecraft_gateway_request_seconds_count\{{.*{route}.*\}}") > 0
     result(http.delete("/collections/direct"))
+
+
+def test_small_numbers_fit_javascript_and_keep_their_order(program) -> None:
+    port = free_port()
+    program.serve("--data", "data", "--qdrant-ports", port, "--qdrant-small-numbers")
+    with httpx.Client(base_url=f"http://127.0.0.1:{port}", trust_env=False) as http:
+        result(http.put(COLLECTION, json={"vectors": {"size": 1, "distance": "Dot"}}))
+        operations = [
+            result(http.put(f"{POINTS}?wait=true", json={"points": [{"id": i, "vector": [-i]}]}))
+            for i in range(20)
+        ]
+        hits = result(http.post(f"{POINTS}/query", json={"query": [1], "limit": 20}))["points"]
+    numbers = [operation["operation_id"] for operation in operations]
+    assert numbers == sorted(set(numbers)) and numbers[-1] < 2**53
+    assert [hit["version"] for hit in hits] == numbers

@@ -82,7 +82,7 @@ def resolved(schema: Any) -> Any:
 def types_of(schema: Any) -> set[str]:
     schema = resolved(schema)
     own = {schema["type"]} if "type" in schema else set()
-    return own.union(*map(types_of, schema.get("oneOf", [])))
+    return own.union(*map(types_of, schema.get("oneOf", schema.get("anyOf", []))))
 
 
 def fields_of(schema: Any) -> dict[str, Any]:

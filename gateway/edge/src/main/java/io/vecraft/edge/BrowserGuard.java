@@ -35,6 +35,7 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
   private static final Pattern NAME_AND_PORT = Pattern.compile("([\\w.-]+)(:\\d*)?");
 
   private final Set<String> allowed;
+  private final Origins origins;
   private final RestErrors errors;
 
   /** The last {@code Host} that was allowed: most requests repeat it, and need no parsing. */
@@ -43,7 +44,8 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
   /**
    * @param allowed names of hosts, in any letter case, that are served beside those of this machine
    */
-  BrowserGuard(Collection<String> allowed, RestErrors errors) {
+  BrowserGuard(Collection<String> allowed, Origins origins, RestErrors errors) {
+    this.origins = origins;
     this.allowed = allowed.stream().map(BrowserGuard::normal).collect(Collectors.toSet());
     this.errors = errors;
   }
@@ -72,7 +74,7 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
     }
     for (String origin : headers.getAll(HttpHeaderNames.ORIGIN)) {
       String site = hostOf(origin);
-      if (!isAllowed(site)) {
+      if (!isAllowed(site) && !origins.allowed().contains(origin)) {
         return "from web pages of " + site;
       }
     }

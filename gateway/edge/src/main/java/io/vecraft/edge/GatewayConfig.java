@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param requireKeys whether a call needs a key; must be true unless the host is a loopback address
  * @param allowedHosts names, beside those of this machine, that browsers may use for the server or
  *     send requests from while no key is required
+ * @param origins whose web pages may read answers
  * @param tls files of the certificate; without them the port speaks plain HTTP/1 and h2c
  * @param adminKey a key that is always accepted with the grant {@code admin}: the first one of a
  *     cluster that has none
@@ -30,6 +31,7 @@ public record GatewayConfig(
     int port,
     boolean requireKeys,
     List<String> allowedHosts,
+    Origins origins,
     Optional<TlsFiles> tls,
     Supplier<Optional<String>> adminKey,
     Optional<Path> issuers,
@@ -45,6 +47,7 @@ public record GatewayConfig(
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException("--port " + port + " is not in 0..65535");
     }
+    origins.check(requireKeys);
     if (!requireKeys && !isLoopback(host)) {
       throw new IllegalArgumentException(
           "keys can be left out only on a loopback address, not on " + host);
@@ -58,6 +61,7 @@ public record GatewayConfig(
         port,
         false,
         List.of(),
+        Origins.NONE,
         Optional.empty(),
         Optional::empty,
         Optional.empty(),

@@ -94,7 +94,8 @@ final class Listeners implements AutoCloseable {
   private void serve(ServerBuilder builder, Face.Separate api, List<Face> faces) {
     Limits limits = config.limits();
     var errors = new RestErrors(shared.services().calls(), api.rest());
-    var guard = new BrowserGuard(config.allowedHosts(), errors);
+    var guard = new BrowserGuard(config.allowedHosts(), config.origins(), errors);
+    var age = new ConnectionAge(limits.get(Limit.CONNECTION_AGE_MS));
     // A request that a decorator would refuse, delay or add to has to meet it.
     var direct =
         new DirectPath(
@@ -103,9 +104,13 @@ final class Listeners implements AutoCloseable {
             headers ->
                 !closing.getAsBoolean()
                     && (config.requireKeys() || guard.allows(headers))
+                    && !config.origins().concerns(headers)
                     && !newKeys.waits(headers));
     builder
-        .childChannelPipelineCustomizer(direct::install)
+        .childChannelPipelineCustomizer(pipeline -> {
+          age.begin(pipeline.channel());
+          direct.install(pipeline);
+        })
         .maxRequestLength(limits.get(Limit.BODY_BYTES))
         .maxNumConnections(limits.getInt(Limit.CONNECTIONS))
         .idleTimeoutMillis(direct.idleTimeoutMs())
@@ -124,7 +129,7 @@ final class Listeners implements AutoCloseable {
         .errorHandler(errors)
         .decorator(newKeys)
         .decorator((next, context, request) -> {
-          if (closing.getAsBoolean()) {
+          if (closing.getAsBoolean() || age.endsWith(context)) {
             // The client gets this answer, and takes another connection for the next request.
             context.initiateConnectionShutdown();
           }
@@ -134,6 +139,7 @@ final class Listeners implements AutoCloseable {
         .defaultHostname("localhost")
         .serviceUnder("/", new PortService(api, errors, direct, grpc));
     faces.forEach(face -> face.addTo(builder, shared));
+    config.origins().addTo(builder);
     if (!config.requireKeys()) {
       builder.decorator(guard);
     }

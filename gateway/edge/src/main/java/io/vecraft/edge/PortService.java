@@ -80,15 +80,6 @@ final class PortService implements HttpService {
         : ExchangeType.BIDI_STREAMING;
   }
 
-  /** Armeria's reflection finds the gRPC services of a server through this method. */
-  @Override
-  public <T> @Nullable T as(Class<T> type) {
-    Grpc built = grpc;
-    return built == null || type.isInstance(this)
-        ? HttpService.super.as(type)
-        : built.service.as(type);
-  }
-
   private boolean isBuilt() {
     return ready.state() == CompletableFuture.State.SUCCESS;
   }

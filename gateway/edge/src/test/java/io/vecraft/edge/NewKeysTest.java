@@ -134,6 +134,7 @@ class NewKeysTest {
             0,
             true,
             List.of(),
+            Origins.NONE,
             Optional.empty(),
             Optional::empty,
             Optional.empty(),

@@ -95,7 +95,8 @@ class ArchitectureTest {
     RECOVERY("program.recovery", engineAnd(ASSEMBLY)),
     STANDALONE("program.standalone", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
     ROLE("program.role", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
-    IMPORTER("program.imports program.follow program.rest program.failure", INDEX, JAVA_CLIENT),
+    IMPORTER(
+        "program.imports program.follow program.rest program.failure", COMMON, INDEX, JAVA_CLIENT),
     CLI(
         "program.cli program.local",
         engineAnd(

@@ -211,6 +211,10 @@ final class SearchRules {
     if (vector.getWeighting().equals(UNWEIGHTED)) {
       vector.clearWeighting();
     }
+    // Generated clients send the default of the other kinds.
+    if (vector.getKind().equals(SPARSE) && vector.getMetric().equals("cosine")) {
+      vector.clearMetric();
+    }
     return vector.build();
   }
 

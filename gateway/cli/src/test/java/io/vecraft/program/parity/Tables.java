@@ -51,6 +51,7 @@ final class Tables {
       add(path, referenced(schema));
     }
     schema.path("oneOf").forEach(variant -> add(path, variant));
+    schema.path("anyOf").forEach(variant -> add(path, variant));
     JsonNode object = schema.has("items") ? referenced(schema.get("items")) : schema;
     // The names in an open object, such as a schema or an embedding, are not fields.
     if (!object.path("additionalProperties").asBoolean(true)) {

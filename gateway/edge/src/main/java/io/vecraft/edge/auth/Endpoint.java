@@ -154,7 +154,11 @@ public enum Endpoint {
 
   HEALTH(CLUSTER_READ, PUBLIC, "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch"),
   METRICS(CLUSTER_READ, PUBLIC),
-  API_DESCRIPTION(CLUSTER_READ, PUBLIC, "grpc.reflection.v1.ServerReflection/ServerReflectionInfo");
+  API_DESCRIPTION(
+      CLUSTER_READ,
+      PUBLIC,
+      "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+      "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo");
 
   private static final Map<String, Endpoint> BY_GRPC_METHOD =
       Arrays.stream(values())

@@ -34,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * The nodes of a query tree. They are read straight into the message for the coordinator, which
@@ -176,7 +177,7 @@ final class NodeFields {
           .field(
               "match",
               choice("any", "all").documentedDefault("any"),
-              (n, v) -> n.as("text", "match").getTextBuilder().setMatchAll(v.equals("all")),
+              unless("any", (n, v) -> n.as("text", "match").getTextBuilder().setMatchAll(true)),
               "With text: which of the words a record must have")
           .field(
               "typos",
@@ -206,10 +207,12 @@ final class NodeFields {
           .field(
               "method",
               choice("score", "rrf", "dbsf", "rrf_scaled", "dbsf_sum").documentedDefault("score"),
-              (n, v) ->
-                  n.as("fuse", "method")
-                      .getFuseBuilder()
-                      .setMethod(Fuse.Method.valueOf(v.toUpperCase(Locale.ROOT))),
+              unless(
+                  "score",
+                  (n, v) ->
+                      n.as("fuse", "method")
+                          .getFuseBuilder()
+                          .setMethod(Fuse.Method.valueOf(v.toUpperCase(Locale.ROOT)))),
               "With fuse: how the scores are combined")
           .field(
               "weights",
@@ -219,7 +222,7 @@ final class NodeFields {
           .field(
               "rrf_k",
               whole(0, 1_000_000).documentedDefault(RRF_K_DEFAULT),
-              (n, v) -> n.as("fuse", "rrf_k").getFuseBuilder().setRrfK(v),
+              unless(RRF_K_DEFAULT, (n, v) -> n.as("fuse", "rrf_k").getFuseBuilder().setRrfK(v)),
               "With the methods rrf and rrf_scaled: what is added to each rank")
           .custom(
               "rescore",
@@ -271,6 +274,15 @@ final class NodeFields {
   /** Reads the tree that the reader stands on; its texts to embed are added to {@code params}. */
   static void read(JsonIn in, Bodies bodies, QueryNode.Builder root, QueryParams params) {
     new Node(root, new Tree(params), 1, in.path()).read(in, bodies);
+  }
+
+  /** Generated clients send the defaults of all kinds, so these must not decide a node's kind. */
+  private static <T> BiConsumer<Node, T> unless(T byDefault, BiConsumer<Node, T> setter) {
+    return (node, value) -> {
+      if (!value.equals(byDefault)) {
+        setter.accept(node, value);
+      }
+    };
   }
 
   /** What the nodes of one tree share while it is read. */

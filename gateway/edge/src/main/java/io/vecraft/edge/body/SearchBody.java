@@ -94,7 +94,7 @@ public final class SearchBody {
               "The name of the vector to compare with; when absent, the default one")
           .field(
               "text_weight",
-              Types.fraction().documentedDefault(0.5),
+              Types.fraction().documentedDefault(SearchParams.TEXT_WEIGHT_DEFAULT),
               SearchParams::textWeight,
               "Of a hybrid search: the share of the words in the score; the vector has the rest")
           .field(

@@ -25,6 +25,12 @@ public final class TreeBody {
 
   /** The fields, and one tree while it is read. */
   static final class Parts {
+    private static final QueryTree DEFAULTS =
+        QueryTree.newBuilder()
+            .setK(Checks.DEFAULT_K)
+            .setInclude(Include.METADATA.message())
+            .build();
+
     private static final Type<Integer> K =
         Type.of(Types.range(0, Limit.K), Parts::results).documentedDefault(Checks.DEFAULT_K);
 
@@ -80,17 +86,20 @@ public final class TreeBody {
             .take(ReadFields.STANDBY, p -> p.all.read);
 
     private final QueryParams all;
-    private final QueryTree.Builder tree =
-        QueryTree.newBuilder().setK(Checks.DEFAULT_K).setInclude(Include.METADATA.message());
-    private boolean hasField;
+    private final QueryTree.Builder tree = DEFAULTS.toBuilder();
 
     private Parts(QueryParams all) {
       this.all = all;
     }
 
     private QueryTree.Builder tree() {
-      hasField = true;
       return tree;
+    }
+
+    /** Generated clients send the defaults in every request. */
+    private boolean hasOnlyDefaults() {
+      QueryTree given = tree.build();
+      return given.equals(DEFAULTS) || given.equals(DEFAULTS.toBuilder().setPassages(1).build());
     }
 
     private static int results(JsonIn in, Bodies bodies) {
@@ -113,7 +122,7 @@ public final class TreeBody {
     Parts request = bodies.read(body, Parts.TABLE, new Parts(new QueryParams()));
     if (!request.all.isList()) {
       request.all.only(request.tree);
-    } else if (request.hasField) {
+    } else if (!request.hasOnlyDefaults()) {
       throw Checks.invalid(
           "only the options of the read stand beside queries; move the others into each query",
           "queries");

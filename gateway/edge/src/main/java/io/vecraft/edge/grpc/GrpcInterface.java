@@ -4,18 +4,12 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.RequestContext;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
 import com.linecorp.armeria.server.grpc.GrpcService;
-import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse;
-import io.grpc.health.v1.HealthGrpc;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.limits.Limit;
@@ -34,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the gRPC services together. */
@@ -71,14 +66,10 @@ public final class GrpcInterface {
         serve(
             services,
             blocking,
-            api.stream().map(new DeclaredMethods(runner, convert, services)::addedTo).toList()),
+            closing,
+            api.stream().map(new DeclaredMethods(runner, convert, services)::addedTo).toList(),
+            Endpoint::ofGrpcMethod),
         Set.of(search));
-  }
-
-  static GrpcService serve(Services services, Executor blocking, List<BindableService> api) {
-    return builder(services, blocking, api, Endpoint::ofGrpcMethod)
-        .addService(ProtoReflectionServiceV1.newInstance())
-        .build();
   }
 
   /**
@@ -86,9 +77,10 @@ public final class GrpcInterface {
    *
    * @param endpoints the declaration of a method, by its full name
    */
-  static GrpcServiceBuilder builder(
+  static GrpcService serve(
       Services services,
       Executor blocking,
+      BooleanSupplier closing,
       List<BindableService> api,
       Function<String, Optional<Endpoint>> endpoints) {
     var builder =
@@ -98,10 +90,12 @@ public final class GrpcInterface {
             .supportedSerializationFormats(GrpcSerializationFormats.PROTO)
             .exceptionHandler((context, status, cause, trailers) ->
                 told(services.calls(), context, status, cause, trailers))
-            .intercept(new CallInterceptor(services, blocking, endpoints))
-            .addService(new HealthService(services.health(), names(api)));
-    api.forEach(builder::addService);
-    return builder;
+            .intercept(new CallInterceptor(services, blocking, endpoints));
+    int watchesMax = services.checks().limits().getInt(Limit.CONNECTIONS);
+    var health = new HealthService(services.health(), names(api), closing, watchesMax);
+    List<ServerServiceDefinition> all =
+        Stream.concat(api.stream(), Stream.of(health)).map(BindableService::bindService).toList();
+    return builder.addServiceDefinitions(all).addServiceDefinitions(Reflection.of(all)).build();
   }
 
   private static Set<String> names(List<BindableService> services) {
@@ -132,38 +126,5 @@ public final class GrpcInterface {
     HttpRequest request = context.request();
     return (request == null ? Optional.<String>empty() : calls.requestId(request.headers()))
         .orElseGet(calls::newRequestId);
-  }
-
-  /**
-   * {@code grpc.health.v1}: the process as a whole, by the checks of {@code /readyz}. Every service
-   * is as healthy as that; one that does not exist is not found, as the protocol asks.
-   */
-  private static final class HealthService extends HealthGrpc.HealthImplBase {
-    private final Health health;
-    private final Set<String> services;
-
-    HealthService(Health health, Set<String> services) {
-      this.health = health;
-      this.services = services;
-    }
-
-    @Override
-    public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {
-      if (!request.getService().isEmpty() && !services.contains(request.getService())) {
-        out.onError(
-            Status.NOT_FOUND
-                .withDescription("there is no service '" + request.getService() + "'")
-                .asRuntimeException());
-        return;
-      }
-      out.onNext(
-          HealthCheckResponse.newBuilder()
-              .setStatus(
-                  health.failures().isEmpty()
-                      ? HealthCheckResponse.ServingStatus.SERVING
-                      : HealthCheckResponse.ServingStatus.NOT_SERVING)
-              .build());
-      out.onCompleted();
-    }
   }
 }

@@ -15,14 +15,12 @@ import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.limits.HeldBody;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.transport.BodyReader;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.vecraft.edge.transport.Gzip;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.zip.GZIPInputStream;
 
 /**
  * Receives the one message of a call in place of Armeria, which would buffer it before the caller
@@ -35,8 +33,6 @@ final class RequestMessage<Q> extends SimpleForwardingServerCallListener<Q> {
 
   /** A shorter message is parsed without an estimate of its objects. */
   private static final int TINY_BYTES = 16 << 10;
-
-  private static final int INFLATED_BYTES = 64 << 10;
 
   private final ServerCall<Q, ?> server;
   private final ServiceRequestContext context;
@@ -115,7 +111,7 @@ final class RequestMessage<Q> extends SimpleForwardingServerCallListener<Q> {
   }
 
   private void deliver(byte[] frame) {
-    try {
+    try (var _ = context.push()) {
       Q message = parse(frame);
       if (!server.isCancelled()) {
         super.onMessage(message);
@@ -152,19 +148,8 @@ final class RequestMessage<Q> extends SimpleForwardingServerCallListener<Q> {
         || !"gzip".equals(context.request().headers().get(GrpcHeaderNames.GRPC_ENCODING))) {
       throw broken("a compressed message needs the header grpc-encoding: gzip");
     }
-    var out = new ByteArrayOutputStream();
-    try (var in =
-        new GZIPInputStream(new ByteArrayInputStream(frame, PREFIX_BYTES, frame.length))) {
-      for (byte[] part = in.readNBytes(INFLATED_BYTES);
-          part.length > 0;
-          part = in.readNBytes(INFLATED_BYTES)) {
-        requireAllowed((long) out.size() + part.length);
-        rules.hold.accept(part.length);
-        rules.turn.run();
-        out.write(part);
-      }
-    }
-    return out.toByteArray();
+    return Gzip.inflate(
+        frame, PREFIX_BYTES, this::requireAllowed, rules.hold.andThen(_ -> rules.turn.run()));
   }
 
   /** gRPC counts a broken frame as a fault of the transport, not of the request. */

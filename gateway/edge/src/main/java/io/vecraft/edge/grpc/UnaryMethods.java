@@ -3,10 +3,13 @@ package io.vecraft.edge.grpc;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.service.Services;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,8 +29,9 @@ import java.util.function.BooleanSupplier;
 public final class UnaryMethods {
   private final Services services;
   private final Executor blocking;
+  private final BooleanSupplier closing;
   private final GrpcRunner runner;
-  private final Map<String, ServerServiceDefinition.Builder> definitions = new LinkedHashMap<>();
+  private final Map<String, List<ServerMethodDefinition<?, ?>>> definitions = new LinkedHashMap<>();
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
   private final Set<String> staged = new HashSet<>();
 
@@ -39,6 +43,7 @@ public final class UnaryMethods {
   public UnaryMethods(Services services, Executor blocking, BooleanSupplier closing) {
     this.services = services;
     this.blocking = blocking;
+    this.closing = closing;
     this.runner = new GrpcRunner(blocking, services.traffic(), closing, services.checks().limits());
   }
 
@@ -76,9 +81,8 @@ public final class UnaryMethods {
       MethodDescriptor<Q, A> method, Endpoint endpoint, ServerCalls.UnaryMethod<Q, A> handler) {
     endpoints.put(method.getFullMethodName(), endpoint);
     definitions
-        .computeIfAbsent(
-            Objects.requireNonNull(method.getServiceName()), ServerServiceDefinition::builder)
-        .addMethod(method, ServerCalls.asyncUnaryCall(handler));
+        .computeIfAbsent(Objects.requireNonNull(method.getServiceName()), _ -> new ArrayList<>())
+        .add(ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler)));
   }
 
   /** The declaration of each method, by its full name. */
@@ -86,20 +90,31 @@ public final class UnaryMethods {
     return Collections.unmodifiableMap(endpoints);
   }
 
-  /** The service of these methods, with gRPC's own health check. */
+  /** The service of these methods, with health and reflection. */
   public GrpcApi build() {
     List<BindableService> api =
-        definitions.values().stream().<BindableService>map(one -> one::build).toList();
+        definitions.values().stream().<BindableService>map(one -> () -> service(one)).toList();
     Map<String, Endpoint> declared = Map.copyOf(endpoints);
     GrpcService service =
-        GrpcInterface.builder(
-                services,
-                blocking,
-                api,
-                method ->
-                    Optional.ofNullable(declared.get(method))
-                        .or(() -> Endpoint.ofGrpcMethod(method)))
-            .build();
+        GrpcInterface.serve(
+            services,
+            blocking,
+            closing,
+            api,
+            method ->
+                Optional.ofNullable(declared.get(method)).or(() -> Endpoint.ofGrpcMethod(method)));
     return new GrpcApi(service, Set.copyOf(staged));
+  }
+
+  private static ServerServiceDefinition service(List<ServerMethodDefinition<?, ?>> methods) {
+    MethodDescriptor<?, ?> first = methods.getFirst().getMethodDescriptor();
+    // The schema of a generated method is also that of its service, which reflection needs.
+    var descriptor =
+        ServiceDescriptor.newBuilder(Objects.requireNonNull(first.getServiceName()))
+            .setSchemaDescriptor(first.getSchemaDescriptor());
+    methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+    var service = ServerServiceDefinition.builder(descriptor.build());
+    methods.forEach(service::addMethod);
+    return service.build();
   }
 }

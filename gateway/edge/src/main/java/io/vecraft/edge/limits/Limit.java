@@ -84,7 +84,13 @@ public enum Limit implements ConfigurableLimit {
       1_000,
       3_600_000,
       "milliseconds that a connection stays open without a request; load balancers must close"
-          + " first");
+          + " first"),
+  CONNECTION_AGE_MS(
+      "max-connection-age-ms",
+      300_000,
+      0,
+      86_400_000,
+      "milliseconds after which a client is asked to open a new connection; 0 for never");
 
   private final Definition definition;
 

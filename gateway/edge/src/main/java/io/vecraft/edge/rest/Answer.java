@@ -102,7 +102,10 @@ public final class Answer {
 
   AggregatedHttpResponse whole() {
     HttpData data = body.get();
-    return AggregatedHttpResponse.of(responseHeaders().contentLength(data.length()).build(), data);
+    // Armeria adds the date only to the answers of services.
+    ResponseHeadersBuilder head =
+        responseHeaders().setTimeMillis(HttpHeaderNames.DATE, System.currentTimeMillis());
+    return AggregatedHttpResponse.of(head.contentLength(data.length()).build(), data);
   }
 
   HttpResponse response() {

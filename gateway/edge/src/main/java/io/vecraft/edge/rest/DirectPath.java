@@ -12,6 +12,7 @@ import io.vecraft.common.load.Claim;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.edge.transport.Http1Requests;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Date;
@@ -98,7 +99,11 @@ public final class DirectPath {
     ChannelHandlerContext tls = pipeline.context(SniHandler.class);
     ChannelHandlerContext before =
         tls == null ? pipeline.context(FlushConsolidationHandler.class) : tls;
-    pipeline.addAfter(before.name(), null, new DirectConnection(this));
+    long bodyLimit = service.tools().limits().get(Limit.BODY_BYTES);
+    // The second comes to stand first, so the other sees only requests that it passes on.
+    pipeline
+        .addAfter(before.name(), null, Http1Requests.installer(bodyLimit))
+        .addAfter(before.name(), null, new DirectConnection(this));
   }
 
   /** The route of a POST to that target, if it may be answered here. */
@@ -136,7 +141,7 @@ public final class DirectPath {
   /** The answer to a request of a {@link #route}; empty if it has to take the general path. */
   Optional<Answer> answer(
       Router.Match match, RequestHeaders headers, InetAddress client, byte[] body, Claim claim) {
-    if (!undecorated.test(headers)) {
+    if (!undecorated.test(headers) || RestCall.isCompressed(headers)) {
       return Optional.empty();
     }
     var handler = (Route.Handler.Staged) match.route().handler();

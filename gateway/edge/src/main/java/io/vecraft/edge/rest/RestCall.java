@@ -25,6 +25,8 @@ import io.vecraft.edge.limits.Gate;
 import io.vecraft.edge.limits.HeldBody;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.LoginLimit;
+import io.vecraft.edge.transport.Gzip;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +47,8 @@ final class RestCall {
   static final int CLIENT_GONE = 499;
 
   private static final String JSON = "application/json";
+
+  private static final String ENCODING = "Content-Encoding";
 
   private final RestService.Tools tools;
   private final RequestHeaders headers;
@@ -180,17 +184,37 @@ final class RestCall {
     heldBody().grow(bytes);
   }
 
+  static boolean isCompressed(RequestHeaders headers) {
+    String encoding = headers.get(HttpHeaderNames.CONTENT_ENCODING);
+    return "gzip".equalsIgnoreCase(encoding) || "x-gzip".equalsIgnoreCase(encoding);
+  }
+
+  /** The content of a compressed body, which counts against the limits as well. It may block. */
+  byte[] inflate(byte[] body) {
+    try {
+      return Gzip.inflate(
+          body,
+          0,
+          this::checkBody,
+          more -> {
+            hold(more);
+            heldBody().takeTurn(routeName);
+          });
+    } catch (IOException e) {
+      throw new VecraftException(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body is not complete and valid gzip", ENCODING);
+    }
+  }
+
   private HeldBody heldBody() {
     return Objects.requireNonNull(heldBody, "the request is not admitted");
   }
 
   private void checkMediaType() {
     String encoding = CallFactory.value(headers, HttpHeaderNames.CONTENT_ENCODING);
-    if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
+    if (encoding != null && !encoding.equalsIgnoreCase("identity") && !isCompressed(headers)) {
       throw new VecraftException(
-          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
-          "a body without encoding is needed",
-          "Content-Encoding");
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE, "gzip or no encoding is needed", ENCODING);
     }
     String text = CallFactory.value(headers, HttpHeaderNames.CONTENT_TYPE);
     if (text == null || text.equals(JSON)) {
@@ -272,6 +296,10 @@ final class RestCall {
     VecraftException e = told(thrown);
     Optional.ofNullable(admitted).ifPresent(call -> call.audit().failed(e));
     Answer answer = error(e);
+    if (e.code() == ErrorCode.UNSUPPORTED_MEDIA_TYPE
+        && headers.contains(HttpHeaderNames.CONTENT_ENCODING)) {
+      answer.header(HttpHeaderNames.ACCEPT_ENCODING, "gzip");
+    }
     if (e.sessionStamp() > 0) {
       answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(e.sessionStamp()));
     }

@@ -96,7 +96,8 @@ public final class RestErrors implements ServerErrorHandler {
         : answer(reason, id).response();
   }
 
-  static boolean isGrpc(RequestHeaders headers) {
+  /** Whether a request is a call of gRPC. */
+  public static boolean isGrpc(RequestHeaders headers) {
     String type = headers.get(HttpHeaderNames.CONTENT_TYPE);
     return type != null && type.startsWith("application/grpc");
   }
@@ -169,6 +170,8 @@ public final class RestErrors implements ServerErrorHandler {
       case 405 ->
           new VecraftException(ErrorCode.METHOD_NOT_ALLOWED, "the method is not known here");
       case 413 -> service.bodyTooLarge();
+      case 417 ->
+          new VecraftException(ErrorCode.INVALID_ARGUMENT, "only 100-continue is known", "Expect");
       case 415 ->
           new VecraftException(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE, "application/json in UTF-8 is needed");

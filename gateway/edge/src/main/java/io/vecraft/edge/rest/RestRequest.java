@@ -91,7 +91,9 @@ final class RestRequest {
     }
     call.awaitsBody(false);
     try (Scope _ = call.trace().makeCurrent()) {
-      return run(route, exchange, body);
+      return body.length > 0 && RestCall.isCompressed(request.headers())
+          ? onOwnThread(() -> answer(route, exchange, call.inflate(body)))
+          : run(route, exchange, body);
     } catch (Throwable e) {
       return failed(e);
     }
@@ -107,18 +109,23 @@ final class RestRequest {
   }
 
   private HttpResponse run(Route route, Exchange exchange, byte[] body) {
+    return route.handler() instanceof Route.Handler.Staged handler
+            && body.length <= HeldBody.SMALL_BYTES
+        ? staged(handler, exchange, body)
+        : onOwnThread(() -> answer(route, exchange, body));
+  }
+
+  private static Answer answer(Route route, Exchange exchange, byte[] body) {
     exchange.noteBody(body);
     return switch (route.handler()) {
-      case Route.Handler.Blocking handler -> onOwnThread(() -> handler.answer(exchange, body));
-      case Route.Handler.Staged handler -> staged(handler, exchange, body);
+      case Route.Handler.Blocking handler -> handler.answer(exchange, body);
+      case Route.Handler.Staged handler -> handler.prepare(exchange, body).run();
       case Route.Handler.Streaming _ -> throw new IllegalStateException("has no body");
     };
   }
 
   private HttpResponse staged(Route.Handler.Staged handler, Exchange exchange, byte[] body) {
-    if (body.length > HeldBody.SMALL_BYTES) {
-      return onOwnThread(() -> handler.prepare(exchange, body).run());
-    }
+    exchange.noteBody(body);
     try {
       Route.Prepared prepared = claim.during(() -> handler.prepare(exchange, body));
       return claim.during(prepared::atOnce)

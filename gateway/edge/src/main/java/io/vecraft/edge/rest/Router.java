@@ -67,6 +67,10 @@ final class Router {
       if (node.routes.put(route.method(), route) != null) {
         throw new IllegalArgumentException(route.method() + " " + route.template() + " twice");
       }
+      if (route.method() == HttpMethod.GET) {
+        // Armeria leaves out the body.
+        node.routes.put(HttpMethod.HEAD, route);
+      }
     }
   }
 

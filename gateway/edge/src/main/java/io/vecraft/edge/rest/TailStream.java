@@ -108,6 +108,8 @@ final class TailStream {
         ResponseHeaders.builder(200)
             .contentType(form.type())
             .set("cache-control", "no-store")
+            // Otherwise nginx would hold events back until its buffer is full.
+            .set("x-accel-buffering", "no")
             .set(HeaderNames.REQUEST_ID, call.requestId())
             .build());
     threads.execute(

@@ -16,6 +16,7 @@ import java.util.Optional;
 
 /** A search as a client asks for it. For one thread. */
 public final class SearchParams {
+  public static final double TEXT_WEIGHT_DEFAULT = 0.5;
 
   /** How to read. */
   public final ReadParams read = new ReadParams();

@@ -43,7 +43,9 @@ enum SearchSources {
     Supplier<CollectionDefinition> once = Suppliers.memoize(definition::get);
     SearchSources sources = chosen(search, hasText, hasVector, once, textField);
     // An empty search box has no words, whatever the collection and the mode have.
-    if (search.textWeight.isPresent() && sources != HYBRID && !search.hasBlankText()) {
+    if (search.textWeight.filter(share -> share != SearchParams.TEXT_WEIGHT_DEFAULT).isPresent()
+        && sources != HYBRID
+        && !search.hasBlankText()) {
       throw Checks.invalid(
           "it weighs the words against the vector, and this search has only "
               + (sources == TEXT ? "words" : "a vector"),

@@ -92,7 +92,7 @@ public final class ApiDocument {
 
   /** The document as it is served. */
   public String text() {
-    return printed(root, "", 0) + "\n";
+    return printed(GeneratorHints.added(root), "", 0) + "\n";
   }
 
   private static ObjectNode source() {

@@ -8,6 +8,7 @@ import com.linecorp.armeria.server.Server;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.BareServices;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.proto.api.CreateKeyRequest;
 import io.vecraft.proto.api.CreateKeyResponse;
 import io.vecraft.proto.api.MetaServiceGrpc;
@@ -34,7 +35,12 @@ class DrainedCallTest {
             .http(new InetSocketAddress("127.0.0.1", 0))
             .gracefulShutdownTimeoutMillis(50, 200)
             .service(
-                GrpcInterface.serve(BareServices.create(), Runnable::run, List.of(new Stalling())))
+                GrpcInterface.serve(
+                    BareServices.create(),
+                    Runnable::run,
+                    () -> false,
+                    List.of(new Stalling()),
+                    Endpoint::ofGrpcMethod))
             .build()) {
       server.start().join();
       String url = "http://127.0.0.1:" + server.activeLocalPort();

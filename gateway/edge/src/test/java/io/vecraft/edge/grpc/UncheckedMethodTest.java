@@ -10,6 +10,7 @@ import io.grpc.channelz.v1.GetServersRequest;
 import io.grpc.channelz.v1.GetServersResponse;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.BareServices;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.CatalogDescription;
 import io.vecraft.proto.api.ListKeysRequest;
@@ -55,7 +56,11 @@ class UncheckedMethodTest {
             .http(new InetSocketAddress("127.0.0.1", 0))
             .service(
                 GrpcInterface.serve(
-                    services, Runnable::run, List.of(new Undeclared(), new Unchecked())))
+                    services,
+                    Runnable::run,
+                    () -> false,
+                    List.of(new Undeclared(), new Unchecked()),
+                    Endpoint::ofGrpcMethod))
             .build()) {
       server.start().join();
       String url = "http://127.0.0.1:" + server.activeLocalPort();

@@ -51,14 +51,14 @@ class RouterTest {
     VecraftException e =
         catchThrowableOfType(VecraftException.class, () -> router.match(HttpMethod.POST, "/a/x"));
     assertThat(e.code()).isEqualTo(ErrorCode.METHOD_NOT_ALLOWED);
-    assertThat(router.allowed("/a/x").split(", ")).containsExactlyInAnyOrder("PUT", "GET");
+    assertThat(router.allowed("/a/x").split(", ")).containsExactlyInAnyOrder("PUT", "GET", "HEAD");
   }
 
   @Test
   void aFixedSegmentMayBeATextParameterAsWellButNoNumber() {
     assertThat(router.match(HttpMethod.PUT, "/a/fixed").parameters()).containsExactly("fixed");
     assertThat(router.match(HttpMethod.PUT, "/n/3").parameters()).containsExactly("3");
-    assertThat(router.allowed("/n/fixed")).isEqualTo("GET");
+    assertThat(router.allowed("/n/fixed")).isEqualTo("GET, HEAD");
     VecraftException e =
         catchThrowableOfType(
             VecraftException.class, () -> router.match(HttpMethod.PUT, "/n/fixed"));

@@ -133,7 +133,8 @@ class DirectPathTest {
         direct(400, QUERY, admin, "X-Timeout-Ms: 0"),
         direct(400, QUERY, admin, "X-Consistency-Level: best"),
         direct(415, QUERY, admin, "Content-Type: text/plain"),
-        direct(415, QUERY, admin, "Content-Encoding: gzip"),
+        direct(415, QUERY, admin, "Content-Encoding: br"),
+        general(415, SEARCH, QUERY, admin, "Content-Encoding: gzip"),
         direct(400, "{\"vector\":[1,0]", admin),
         // What the engine refuses is repeated on a worker, which reports the error.
         general(400, SEARCH, "{\"vector\":[1,0,0]}", admin),

@@ -110,8 +110,6 @@ class GrpcAccessTest {
     assertThat(Stream.of(Endpoint.values()).flatMap(row -> row.grpcMethods().stream()))
         .as("the methods that Endpoint declares")
         .containsExactlyInAnyOrderElementsOf(methods.keySet());
-    // Health has a stream in its protocol, which the server does not implement.
-    methods.remove("grpc.health.v1.Health/Watch");
     try (Standalone server =
         Standalone.start(
             StandaloneConfig.builder(directory)

@@ -209,7 +209,7 @@ class QdrantAccessTest {
 
   private List<Case> routes(RawHttp http) {
     Map<String, Endpoint> declared =
-        QdrantRest.build(new Qdrant(unserved.services()), unserved).endpoints();
+        QdrantRest.build(new Qdrant(unserved.services()), unserved, false).endpoints();
     assertThat(declared.keySet().stream().map(QdrantAccessTest::below))
         .containsAll(BODIES.keySet());
     assertThat(declared.keySet().stream().filter(route -> declared.get(route).isPublic()))

@@ -51,6 +51,8 @@ record SchemaCheck(JsonNode document) {
       case "const" -> rule.equals(value);
       case "enum" -> rule.valueStream().anyMatch(value::equals);
       case "oneOf" -> matching(rule, value) == 1;
+      // The only condition of the document is that the value is an object.
+      case "then" -> problems(rule, value, "").isEmpty();
       case "anyOf" -> matching(rule, value) > 0;
       case "pattern" -> Pattern.compile(rule.asText()).matcher(value.asText()).find();
       case "minimum" -> value.asDouble() >= rule.asDouble();

@@ -11,14 +11,16 @@ import java.util.Optional;
 /** Qdrant's API. Each of its ports answers REST and gRPC, so a client may name either. */
 public final class QdrantFace implements Face {
   private final List<Integer> ports;
+  private final boolean smallNumbers;
 
-  private QdrantFace(List<Integer> ports) {
+  private QdrantFace(List<Integer> ports, boolean smallNumbers) {
+    this.smallNumbers = smallNumbers;
     this.ports = List.copyOf(ports);
   }
 
   /** The face on these ports; 0 picks a free one. No class of it is loaded before this call. */
-  public static Face on(List<Integer> ports) {
-    return new QdrantFace(ports);
+  public static Face on(List<Integer> ports, boolean smallNumbers) {
+    return new QdrantFace(ports, smallNumbers);
   }
 
   @Override
@@ -33,7 +35,7 @@ public final class QdrantFace implements Face {
         new Separate(
             ports,
             "--qdrant-port",
-            QdrantRest.build(qdrant, context),
+            QdrantRest.build(qdrant, context, smallNumbers),
             () -> QdrantServices.of(qdrant, context).build()));
   }
 }

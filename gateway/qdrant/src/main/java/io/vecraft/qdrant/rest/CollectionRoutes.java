@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Collections, their vector names and payload indexes, and aliases. */
-record CollectionRoutes(Qdrant qdrant, Envelopes make) {
+record CollectionRoutes(Qdrant qdrant, Envelopes make, Versions versions) {
   List<Route> routes() {
     return Stream.of(collections(), parts(), aliases()).flatMap(List::stream).toList();
   }
@@ -72,21 +72,22 @@ record CollectionRoutes(Qdrant qdrant, Envelopes make) {
             new At(PUT, COLLECTION + "/vectors/{name}", ALTER_COLLECTION),
             CollectionForms.VECTOR_NAME,
             (request, x) -> request.setVectorName(x.parameter(1)),
-            (c, request, out) -> write(out, calls.createVectorName(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.createVectorName(c, request.build()))),
         make.ofUrl(
             new At(DELETE, COLLECTION + "/vectors/{name}", ALTER_COLLECTION),
             DeleteVectorNameRequest::newBuilder,
             (request, x) -> request.setVectorName(x.parameter(1)),
-            (c, request, out) -> write(out, calls.deleteVectorName(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.deleteVectorName(c, request.build()))),
         make.withBody(
             new At(PUT, COLLECTION + "/index", ALTER_COLLECTION),
             IndexForms.CREATE,
-            (c, request, out) -> write(out, qdrant.indexes().create(c, request.build()))),
+            (c, request, out) -> versions.result(out, qdrant.indexes().create(c, request.build()))),
         make.ofUrl(
             new At(DELETE, COLLECTION + "/index/{field}", ALTER_COLLECTION),
             DeleteFieldIndexCollection::newBuilder,
             (request, x) -> request.setFieldName(x.parameter(1)),
-            (c, request, out) -> write(out, qdrant.indexes().delete(c, request.build()))));
+            (c, request, out) ->
+                versions.result(out, qdrant.indexes().delete(c, request.build()))));
   }
 
   private List<Route> aliases() {

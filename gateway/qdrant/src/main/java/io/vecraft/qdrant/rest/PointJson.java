@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Writes points, and the results that consist of them. */
-final class PointJson {
-  private PointJson() {}
-
+record PointJson(Versions versions) {
   static void record(JsonOut out, Point point) {
     id(out.object().name("id"), point.id());
     content(out, point).endObject();
@@ -31,23 +29,23 @@ final class PointJson {
     out.endObject();
   }
 
-  static void hits(JsonOut out, List<Point> points) {
+  void hits(JsonOut out, List<Point> points) {
     out.array();
     for (Point point : points) {
       id(out.object().name("id"), point.id());
-      out.number("version", point.version()).number("score", point.score());
+      out.number("version", versions.of(point.version())).number("score", point.score());
       content(out, point).endObject();
     }
     out.endArray();
   }
 
   /** The hits of a query, which has them in an object. */
-  static void queried(JsonOut out, List<Point> points) {
+  void queried(JsonOut out, List<Point> points) {
     hits(out.object().name("points"), points);
     out.endObject();
   }
 
-  static void groups(JsonOut out, List<Group> groups) {
+  void groups(JsonOut out, List<Group> groups) {
     out.object().array("groups");
     for (Group group : groups) {
       out.object().name("id");

@@ -11,14 +11,19 @@ import java.util.ArrayList;
 public final class QdrantRest {
   private QdrantRest() {}
 
-  /** The service of all routes. */
-  public static RestService build(Qdrant qdrant, Face.Context context) {
+  /**
+   * The service of all routes.
+   *
+   * @param smallNumbers see {@link Versions}
+   */
+  public static RestService build(Qdrant qdrant, Face.Context context, boolean smallNumbers) {
     Services services = context.services();
     var envelopes = new Envelopes(services);
+    var versions = new Versions(smallNumbers);
     var routes = new ArrayList<Route>();
-    routes.addAll(new CollectionRoutes(qdrant, envelopes).routes());
-    routes.addAll(new WriteRoutes(qdrant.writes(), envelopes).routes());
-    routes.addAll(new ReadRoutes(qdrant, envelopes).routes());
+    routes.addAll(new CollectionRoutes(qdrant, envelopes, versions).routes());
+    routes.addAll(new WriteRoutes(qdrant.writes(), envelopes, versions).routes());
+    routes.addAll(new ReadRoutes(qdrant, envelopes, new PointJson(versions)).routes());
     routes.addAll(new ServiceRoutes(qdrant, services, envelopes).routes());
     routes.addAll(RefusedRoutes.routes());
     return new RestService(

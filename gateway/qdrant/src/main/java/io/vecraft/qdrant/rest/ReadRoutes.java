@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Reads of points, queries, and the searches that older clients send. */
-record ReadRoutes(Qdrant qdrant, Envelopes make) {
+record ReadRoutes(Qdrant qdrant, Envelopes make, PointJson points) {
   private static final String POINTS = Envelopes.COLLECTION + "/points";
 
   List<Route> routes() {
@@ -84,42 +84,40 @@ record ReadRoutes(Qdrant qdrant, Envelopes make) {
             at("/query"),
             ReadForms.QUERY,
             (c, request) -> calls.query(c, request.build()),
-            PointJson::queried),
+            points::queried),
         make.withBody(
             at("/query/batch"),
             ReadForms.QUERY_BATCH,
-            (c, request, out) ->
-                each(out, calls.queryBatch(c, request.build()), PointJson::queried)),
+            (c, request, out) -> each(out, calls.queryBatch(c, request.build()), points::queried)),
         make.withBody(
             at("/query/groups"),
             ReadForms.QUERY_GROUPS,
-            (c, request, out) -> PointJson.groups(out, calls.queryGroups(c, request.build()))),
+            (c, request, out) -> points.groups(out, calls.queryGroups(c, request.build()))),
         make.staged(
             at("/search"),
             ReadForms.SEARCH,
             (c, request) -> calls.search(c, request.build()),
-            PointJson::hits),
+            points::hits),
         make.withBody(
             at("/search/batch"),
             ReadForms.SEARCH_BATCH,
-            (c, request, out) -> each(out, calls.searchBatch(c, request.build()), PointJson::hits)),
+            (c, request, out) -> each(out, calls.searchBatch(c, request.build()), points::hits)),
         make.withBody(
             at("/search/groups"),
             ReadForms.SEARCH_GROUPS,
-            (c, request, out) -> PointJson.groups(out, calls.searchGroups(c, request.build()))),
+            (c, request, out) -> points.groups(out, calls.searchGroups(c, request.build()))),
         make.withBody(
             at("/recommend"),
             ReadForms.RECOMMEND,
-            (c, request, out) -> PointJson.hits(out, calls.recommend(c, request.build()))),
+            (c, request, out) -> points.hits(out, calls.recommend(c, request.build()))),
         make.withBody(
             at("/recommend/batch"),
             ReadForms.RECOMMEND_BATCH,
-            (c, request, out) ->
-                each(out, calls.recommendBatch(c, request.build()), PointJson::hits)),
+            (c, request, out) -> each(out, calls.recommendBatch(c, request.build()), points::hits)),
         make.withBody(
             at("/recommend/groups"),
             ReadForms.RECOMMEND_GROUPS,
-            (c, request, out) -> PointJson.groups(out, calls.recommendGroups(c, request.build()))));
+            (c, request, out) -> points.groups(out, calls.recommendGroups(c, request.build()))));
   }
 
   private static At at(String path) {

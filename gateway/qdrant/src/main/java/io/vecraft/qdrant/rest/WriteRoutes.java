@@ -6,7 +6,6 @@ import static io.vecraft.edge.auth.Endpoint.DELETE_RECORDS;
 import static io.vecraft.edge.auth.Endpoint.PATCH_RECORD;
 import static io.vecraft.edge.auth.Endpoint.UPSERT;
 import static io.vecraft.edge.auth.Endpoint.WRITE_BATCH;
-import static io.vecraft.qdrant.rest.MessageJson.write;
 
 import io.vecraft.edge.rest.Route;
 import io.vecraft.qdrant.WriteCalls;
@@ -14,7 +13,7 @@ import io.vecraft.qdrant.rest.Envelopes.At;
 import java.util.List;
 
 /** Writes of points, payloads and vectors. */
-record WriteRoutes(WriteCalls calls, Envelopes make) {
+record WriteRoutes(WriteCalls calls, Envelopes make, Versions versions) {
   private static final String POINTS = Envelopes.COLLECTION + "/points";
 
   List<Route> routes() {
@@ -22,38 +21,38 @@ record WriteRoutes(WriteCalls calls, Envelopes make) {
         make.withBody(
             new At(PUT, POINTS, UPSERT),
             WriteForms.UPSERT,
-            (c, request, out) -> write(out, calls.upsert(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.upsert(c, request.build()))),
         make.withBody(
             new At(POST, POINTS + "/delete", DELETE_RECORDS),
             WriteForms.DELETE,
-            (c, request, out) -> write(out, calls.delete(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.delete(c, request.build()))),
         make.withBody(
             new At(POST, POINTS + "/payload", PATCH_RECORD),
             WriteForms.SET_PAYLOAD,
-            (c, request, out) -> write(out, calls.setPayload(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.setPayload(c, request.build()))),
         make.withBody(
             new At(PUT, POINTS + "/payload", PATCH_RECORD),
             WriteForms.SET_PAYLOAD,
-            (c, request, out) -> write(out, calls.overwritePayload(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.overwritePayload(c, request.build()))),
         make.withBody(
             new At(POST, POINTS + "/payload/delete", PATCH_RECORD),
             WriteForms.DELETE_PAYLOAD,
-            (c, request, out) -> write(out, calls.deletePayload(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.deletePayload(c, request.build()))),
         make.withBody(
             new At(POST, POINTS + "/payload/clear", PATCH_RECORD),
             WriteForms.CLEAR_PAYLOAD,
-            (c, request, out) -> write(out, calls.clearPayload(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.clearPayload(c, request.build()))),
         make.withBody(
             new At(PUT, POINTS + "/vectors", PATCH_RECORD),
             WriteForms.UPDATE_VECTORS,
-            (c, request, out) -> write(out, calls.updateVectors(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.updateVectors(c, request.build()))),
         make.withBody(
             new At(POST, POINTS + "/vectors/delete", PATCH_RECORD),
             WriteForms.DELETE_VECTORS,
-            (c, request, out) -> write(out, calls.deleteVectors(c, request.build()))),
+            (c, request, out) -> versions.result(out, calls.deleteVectors(c, request.build()))),
         make.withBody(
             new At(POST, POINTS + "/batch", WRITE_BATCH),
             WriteForms.BATCH,
-            (c, request, out) -> MessageJson.list(out, calls.batch(c, request.build()))));
+            (c, request, out) -> versions.results(out, calls.batch(c, request.build()))));
   }
 }

@@ -20,6 +20,7 @@ import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.GrpcStart;
+import io.vecraft.edge.Origins;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.KeyFile;
@@ -126,7 +127,7 @@ public record GatewayAssembly(
       faces.add(new ConsoleFace());
     }
     if (!settings.qdrantPorts().isEmpty()) {
-      faces.add(QdrantFace.on(settings.qdrantPorts()));
+      faces.add(QdrantFace.on(settings.qdrantPorts(), settings.qdrantSmallNumbers()));
     }
     return faces;
   }
@@ -217,6 +218,7 @@ public record GatewayAssembly(
             0,
             true,
             List.of(),
+            Origins.NONE,
             Optional.empty(),
             () -> Optional.of(key),
             Optional.empty(),
@@ -277,6 +279,7 @@ public record GatewayAssembly(
         settings.port(),
         settings.requireKeys(),
         settings.allowedHosts(),
+        settings.origins(),
         settings.tls(),
         settings.adminKey().<Supplier<Optional<String>>>map(KeyFile::new).orElse(Optional::empty),
         settings.issuers(),

@@ -1,5 +1,6 @@
 package io.vecraft.program.assembly;
 
+import io.vecraft.edge.Origins;
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limits;
@@ -16,8 +17,10 @@ import java.util.Optional;
  * @param port 0 picks a free one
  * @param requireKeys whether API keys are required
  * @param allowedHosts names, beside those of this machine, for browsers while no key is required
+ * @param origins whose web pages may read answers
  * @param console whether browsers get the console
  * @param qdrantPorts of Qdrant's API; none: it is not served
+ * @param qdrantSmallNumbers whether Qdrant's REST API returns versions below 2^53
  * @param tls certificate and key, reloaded
  * @param adminKey file of the first key; the same for all gateways of a cluster
  * @param issuers file with the issuers whose signed tokens are accepted
@@ -33,8 +36,10 @@ public record GatewaySettings(
     int port,
     boolean requireKeys,
     List<String> allowedHosts,
+    Origins origins,
     boolean console,
     List<Integer> qdrantPorts,
+    boolean qdrantSmallNumbers,
     Optional<TlsFiles> tls,
     Optional<Path> adminKey,
     Optional<Path> issuers,

@@ -214,8 +214,10 @@ public final class Standalone implements AutoCloseable {
         config.port(),
         config.requireKeys(),
         config.allowedHosts(),
+        config.origins(),
         config.console(),
         config.qdrantPorts(),
+        config.qdrantSmallNumbers(),
         config.tls().map(StandaloneConfig.Tls::files),
         // An earlier start may have made the key: clients that send it still work without keys.
         config.requireKeys() || Files.exists(keyFile) ? Optional.of(keyFile) : Optional.empty(),

@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.edge.Origins;
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limits;
@@ -33,8 +34,10 @@ import java.util.function.Function;
  * @param requireKeys whether API keys are required; must be true unless the host is loopback
  * @param allowedHosts names, beside those of this machine, that browsers may use for the server or
  *     send requests from while no key is required
+ * @param origins whose web pages may read answers
  * @param console whether browsers get the console
  * @param qdrantPorts of Qdrant's API, where 0 picks a free one; none: it is not served
+ * @param qdrantSmallNumbers whether Qdrant's REST API returns versions below 2^53
  * @param issuers file with the issuers whose signed tokens are accepted
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
@@ -65,8 +68,10 @@ public record StandaloneConfig(
     Optional<Tls> tls,
     boolean requireKeys,
     List<String> allowedHosts,
+    Origins origins,
     boolean console,
     List<Integer> qdrantPorts,
+    boolean qdrantSmallNumbers,
     Optional<Path> issuers,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
@@ -177,8 +182,10 @@ public record StandaloneConfig(
     private Optional<Tls> tls = Optional.empty();
     private Optional<Boolean> requireKeys = Optional.empty();
     private List<String> allowedHosts = List.of();
+    private Origins origins = Origins.NONE;
     private boolean console = true;
     private List<Integer> qdrantPorts = List.of();
+    private boolean qdrantSmallNumbers;
     private Optional<Path> issuers = Optional.empty();
     private List<URI> embeddingUrls = List.of();
     private Optional<Path> embeddingKeys = Optional.empty();
@@ -237,6 +244,11 @@ public record StandaloneConfig(
       return this;
     }
 
+    public Builder origins(Origins value) {
+      origins = value;
+      return this;
+    }
+
     public Builder console(boolean value) {
       console = value;
       return this;
@@ -244,6 +256,11 @@ public record StandaloneConfig(
 
     public Builder qdrantPorts(List<Integer> value) {
       qdrantPorts = value;
+      return this;
+    }
+
+    public Builder qdrantSmallNumbers(boolean value) {
+      qdrantSmallNumbers = value;
       return this;
     }
 
@@ -352,8 +369,10 @@ public record StandaloneConfig(
           tls,
           requireKeys.orElseGet(() -> !isLoopback(host)),
           allowedHosts,
+          origins,
           console,
           qdrantPorts,
+          qdrantSmallNumbers,
           issuers,
           embeddingUrls,
           embeddingKeys,

@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.edge.Origins;
 import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.LocalModels;
 import io.vecraft.inference.model.ModelSource;
@@ -38,6 +39,13 @@ final class EdgeOptions {
 
   @Mixin QdrantOptions qdrant = new QdrantOptions();
 
+  @Option(
+      names = "--qdrant-small-numbers",
+      description =
+          "In Qdrant's REST API, return each version and operation_id as a number below 2^53, which"
+              + " JavaScript needs. It keeps its order, but is not the version of the native API.")
+  boolean qdrantSmallNumbers;
+
   @Option(names = "--require-keys", description = "Require API keys on a loopback address as well.")
   boolean requireKeys;
 
@@ -57,6 +65,15 @@ final class EdgeOptions {
               + " be repeated. By default only localhost and loopback addresses, so that pages of"
               + " other sites cannot use a browser on this machine.")
   List<String> allowedHosts = List.of();
+
+  @Option(
+      names = "--allow-origin",
+      paramLabel = "ORIGIN",
+      split = ",",
+      description =
+          "Let web pages of this origin, such as https://app.example, call the server (CORS); may"
+              + " be repeated. With API keys, * allows all. By default none.")
+  List<String> allowedOrigins = List.of();
 
   @Option(names = "--no-console", description = "Do not serve the console to browsers.")
   boolean noConsole;
@@ -130,6 +147,16 @@ final class EdgeOptions {
     }
     loaded.loadNamed();
     return loaded;
+  }
+
+  Origins origins() {
+    try {
+      var origins = new Origins(allowedOrigins);
+      origins.check(keysRequired());
+      return origins;
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
   }
 
   boolean keysRequired() {
