@@ -97,6 +97,43 @@ def test_connection_strings_of_psql_work_or_the_part_that_does_not_is_named(shop
         assert answer in shop.refusal()
 
 
+def test_a_client_key_may_have_any_usual_form(private_shop):
+    shop, data = private_shop, private_shop.postgres.data
+
+    def openssl(command):
+        subprocess.run(["openssl", *command.split()], cwd=data, check=True, capture_output=True)
+
+    curve = "ec -pkeyopt ec_paramgen_curve:P-256"
+    for name, kind in (("server", curve), ("ec", curve), ("rsa", "rsa:2048")):
+        names = f"-subj /CN=app/O={name} -addext subjectAltName=IP:127.0.0.1"
+        openssl(f"req -x509 -newkey {kind} -nodes -keyout {name}.key -out {name}.crt {names}")
+    openssl("pkey -in ec.key -traditional -out ec.sec1")
+    openssl("pkey -in rsa.key -traditional -out rsa.pkcs1")
+    openssl("pkey -in ec.key -aes256 -passout pass:s3cr3t -out ec.secret")
+    (data / "ca.crt").write_text((data / "ec.crt").read_text() + (data / "rsa.crt").read_text())
+    if USER:
+        shutil.chown(data / "server.key", USER)
+    (data / "pg_hba.conf").write_text("host all postgres all trust\nhostssl all app all cert\n")
+    shop.postgres.configure(ssl="on", ssl_ca_file="ca.crt")
+    shop.sql("CREATE ROLE app LOGIN SUPERUSER; CREATE TABLE t (id int PRIMARY KEY)")
+
+    def url(key, authority="server"):
+        files = f"sslcert={data}/{key.split('.')[0]}.crt&sslkey={data}/{key}"
+        trust = f"sslmode=verify-full&sslrootcert={data}/{authority}.crt"
+        return f"{shop.postgres.url(shop.name, 'app')}?{trust}&{files}"
+
+    shop.url = url("ec.secret")
+    assert "is encrypted" in shop.refusal()
+    shop.url = url("ec.key", authority="rsa")
+    assert "SSL error" in shop.command("run", "--table=t", code=1).stderr
+    shop.url = url("ec.sec1")
+    shop.follow()
+    shop.sql("INSERT INTO t VALUES (1)")
+    shop.assert_equal()
+    for source in (url("ec.key"), url("rsa.pkcs1"), url("ec.secret") + "&sslpassword=s3cr3t"):
+        shop.server.run("follow", "verify", shop.name, env={"VECRAFT_SOURCE": source})
+
+
 def test_tls_is_as_the_url_says_and_the_password_shows_nowhere(private_shop, tmp_path):
     shop, data, password = private_shop, private_shop.postgres.data, "s3cr3t/&"
     for name in ("server", "other"):

@@ -13,6 +13,7 @@
   <name>Vecraft: the import of files and tables</name>
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-common</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-index</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>

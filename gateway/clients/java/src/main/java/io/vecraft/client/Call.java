@@ -52,6 +52,10 @@ record Call<T>(
     return new Call<>(request.tenant(name), kind, consistency, parse, isUndecided, recordsBefore);
   }
 
+  boolean mayWrite() {
+    return kind == Kind.WRITE || (kind == Kind.RAW && request.mayWrite());
+  }
+
   /** Whether it shows what is written now. */
   boolean seesWrites() {
     return kind == Kind.OWN_READ || (kind == Kind.READ && !consistency.isPast());

@@ -324,7 +324,7 @@ final class CallRun<T> {
   }
 
   private void noteOutcome(Failure failure) {
-    isOpen = isOpen || (call.kind() == Call.Kind.WRITE && failure.leavesOpen());
+    isOpen = isOpen || (failure.leavesOpen() && call.mayWrite());
   }
 
   private VecraftException last(Failure failure) {
@@ -420,7 +420,7 @@ final class CallRun<T> {
     Failure failure = Failure.of(broken, connection.settings().endpoint(), requestId);
     noteOutcome(failure);
     if (isDistrusted(cause) || !repeats(Duration.ZERO)) {
-      result.completeExceptionally(failure.exception());
+      result.completeExceptionally(last(failure));
     }
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.http.HttpRequest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -86,7 +85,7 @@ final class DirectConnections implements AutoCloseable {
         return false;
       });
       if (kept == null) {
-        String host = endpoint.uri().getHost().replaceAll("[\\[\\]]", "");
+        String host = endpoint.host().replaceAll("[\\[\\]]", "");
         connection.connect(address(host, attempt), host, tls);
       }
       RestResponse response = connection.exchange(request, body);
@@ -120,8 +119,7 @@ final class DirectConnections implements AutoCloseable {
 
   /** Another thread looks the name up, because neither a timeout nor an interrupt ends that. */
   private InetSocketAddress address(String host, CompletableFuture<?> attempt) throws IOException {
-    URI uri = endpoint.uri();
-    int port = uri.getPort() == -1 ? DirectConnection.defaultPort(uri) : uri.getPort();
+    int port = endpoint.port();
     try {
       var found = CompletableFuture.supplyAsync(() -> new InetSocketAddress(host, port), threads);
       attempt.whenComplete((done, failure) -> found.completeExceptionally(new IOException()));

@@ -1,12 +1,15 @@
 package io.vecraft.client;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The address of a server: scheme, host, port and the path before {@code /v1}. */
@@ -16,6 +19,10 @@ record Endpoint(URI uri) {
   private static final int DEFAULT_PORT = 8750;
   private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://.*");
   private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[[^]]*]|[^:/]*):\\d+(?:/.*)?");
+
+  /** URI finds no host in a name with an underscore, as containers have them. */
+  private static final Pattern ANY_NAME = Pattern.compile("([\\w.-]+)(?::\\d{1,5})?");
+
   private static final Pattern LOCAL_HOST =
       Pattern.compile("(?i)(.*\\.)?localhost\\.?|127(\\.\\d+){3}|\\[::1?]|0\\.0\\.0\\.0");
 
@@ -37,6 +44,15 @@ record Endpoint(URI uri) {
         return new Endpoint(
             URI.create(scheme + "://" + uri.getHost() + (known == -1 ? "" : ":" + known) + path));
       }
+      Matcher name = ANY_NAME.matcher(String.valueOf(uri.getRawAuthority()));
+      if (name.matches() && name.group(1).contains("_") && scheme.matches("https?")) {
+        if (scheme.equals("https")) {
+          throw Failure.invalid(field, "Java accepts no certificate for a name with an underscore");
+        }
+        String more = port == -1 ? "" : ":" + port;
+        return new Endpoint(
+            URI.create("http://" + name.group() + more + uri.getRawPath().replaceFirst("/+$", "")));
+      }
     } catch (URISyntaxException e) {
       // Reported below.
     }
@@ -44,12 +60,36 @@ record Endpoint(URI uri) {
   }
 
   URI resolve(String path) {
-    return URI.create(uri + path);
+    if (uri.getHost() != null) {
+      return URI.create(uri + path);
+    }
+    // The JDK's HTTP client refuses such a name, so it gets the address.
+    String port = uri.getRawAuthority().substring(host().length());
+    return URI.create("http://" + address() + port + uri.getRawPath() + path);
+  }
+
+  private String address() {
+    try {
+      String address = InetAddress.getByName(host()).getHostAddress();
+      return address.contains(":") ? "[" + address + "]" : address;
+    } catch (UnknownHostException e) {
+      // No resolver knows this name, so the attempt fails as with any unknown host.
+      return "unknown.invalid";
+    }
+  }
+
+  String host() {
+    return uri.getHost() != null ? uri.getHost() : uri.getRawAuthority().replaceFirst(":.*", "");
+  }
+
+  int port() {
+    String port = uri.getRawAuthority().substring(host().length());
+    return port.isEmpty() ? DirectConnection.defaultPort(uri) : Integer.parseInt(port.substring(1));
   }
 
   /** Whether it is this machine, which no proxy can reach. */
   boolean isLocal() {
-    return LOCAL_HOST.matcher(uri.getHost()).matches();
+    return LOCAL_HOST.matcher(host()).matches();
   }
 
   /** The proxy that the JVM's settings choose, in the way of the JDK's HTTP client. */
@@ -67,13 +107,13 @@ record Endpoint(URI uri) {
     Optional<String> proxy = proxy();
     if (proxy.isPresent()) {
       return "no connection to %s through the proxy %s: %s; check -D%s.proxyHost, or add %s to -Dhttp.nonProxyHosts"
-          .formatted(uri, proxy.get(), cause, uri.getScheme(), uri.getHost());
+          .formatted(uri, proxy.get(), cause, uri.getScheme(), host());
     }
     String message = "no connection to " + uri + ": " + cause;
     if (!isLocal()) {
       return message + "; check the address and that the server runs";
     }
-    int port = uri.getPort() == -1 ? 80 : uri.getPort();
+    int port = port();
     return message
         + "; start a server with: ./vecraft standalone --data ./data"
         + (port == DEFAULT_PORT ? "" : " --port " + port);

@@ -127,6 +127,10 @@ record Failure(
 
   /** The failure of a write of which some attempt {@link #leavesOpen} what it has done. */
   Failure afterOpenAttempt() {
+    if (cause instanceof IOException) {
+      return new Failure(
+          status, code, reason + "; the write may have been applied", field, requestId, cause);
+    }
     // The journal has these as the outcome of the first attempt.
     if (code.equals("conflict")
         || code.equals("record_not_found")

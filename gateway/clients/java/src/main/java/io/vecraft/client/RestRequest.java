@@ -22,6 +22,13 @@ public final class RestRequest {
           "|\\.|.*(\\.\\.|[/\\\\%\\p{Cntrl}]).*|get|delete|scroll|count|patch|history",
           Pattern.DOTALL);
 
+  /** The routes that take a POST and change nothing. */
+  private static final Pattern READS =
+      Pattern.compile(
+          "/v1/(vectors/search|operations/get|erasures/preview|access/check|collections/[^/]+/"
+              + "(search(/batch)?|query|analyze|evaluate|vectors/(get|history|scroll|count)))"
+              + "(\\?.*)?");
+
   private final String method;
   private final String path;
   private final byte[] body;
@@ -149,6 +156,10 @@ public final class RestRequest {
 
   Map<String, String> headers() {
     return headers;
+  }
+
+  boolean mayWrite() {
+    return method.equals("POST") ? !READS.matcher(path).matches() : !method.matches("GET|HEAD");
   }
 
   boolean isRepeated() {

@@ -332,4 +332,12 @@ class DirectConnectionsTest {
     tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
     return tls;
   }
+
+  @Test
+  void aNameWithAnUnderscoreIsAnEndpoint() {
+    Endpoint endpoint = Endpoint.of("vecraft_backend:8080/db/", "endpoint");
+    assertThat(endpoint.host()).isEqualTo("vecraft_backend");
+    assertThat(endpoint.port()).isEqualTo(8080);
+    assertThat(endpoint.uri().getPath()).isEqualTo("/db");
+  }
 }

@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.client.MockServer.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -59,6 +64,56 @@ class WriteOutcomesTest {
       assertThat(found).isEqualTo(report);
       assertThat(server.headers("Idempotency-Key"))
           .containsOnly(server.headers("X-Request-Id").get(0));
+    }
+  }
+
+  /** The command line and the importer send their requests this way. */
+  @ParameterizedTest
+  @CsvFileSource(files = "../write-outcomes.csv")
+  void theReportOfAnyRouteIsTrue(String answers, String report) {
+    Reply[] replies =
+        Arrays.stream(answers.split(";")).map(WriteOutcomesTest::reply).toArray(Reply[]::new);
+    try (MockServer server = new MockServer(replies);
+        VecraftClient client = server.client()) {
+      String found = "written";
+      try {
+        client.call(RestRequest.of("POST", "/v1/vectors").json(Map.of("id", "a")));
+      } catch (VecraftException e) {
+        found = e.code();
+      }
+      assertThat(found).isEqualTo(report);
+    }
+  }
+
+  @Test
+  void theRoutesThatMayWriteAreThoseThatTakeAnIdempotencyKey() throws IOException {
+    Path document = Path.of("../../edge/src/main/resources/io/vecraft/edge/openapi.json");
+    for (var path : Json.parse(Files.readAllBytes(document)).get("paths").properties()) {
+      for (var method : path.getValue().properties()) {
+        var request = RestRequest.of(method.getKey().toUpperCase(Locale.ROOT), path.getKey());
+        // Some reads take the headers of the writes beside them.
+        if (method.getKey().equals("get") || path.getKey().equals("/v1/erasures/preview")) {
+          assertThat(request.mayWrite()).isFalse();
+        } else if (!method.getValue().has("security")) {
+          assertThat(request.mayWrite())
+              .as(request.toString())
+              .isEqualTo(method.getValue().toString().contains("/IdempotencyKey"));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aWriteStaysOpenWhenItsServerNoLongerTakesConnections() {
+    var away = new AtomicReference<MockServer>();
+    away.set(
+        new MockServer(request -> {
+          CompletableFuture.runAsync(away.get()::close);
+          return Reply.NONE;
+        }));
+    try (VecraftClient client = away.get().client()) {
+      assertThatThrownBy(() -> client.call(RestRequest.of("DELETE", "/v1/collections/c")))
+          .hasMessageContaining("the write may have been applied");
     }
   }
 

@@ -96,12 +96,15 @@ public final class Source {
     }
     given.forEach(this::set);
     // These two rules of libpq are unknown to the driver.
-    if (settings.remove("sslrootcert", "system")) {
+    if ("system".equals(settings.get("sslrootcert"))) {
       settings.putAll(
           Map.of(
               "sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory", "sslmode", "verify-full"));
     } else if (settings.containsKey("sslrootcert")) {
       settings.replace("sslmode", "require", "verify-ca");
+    }
+    if (PemIdentity.isIn(settings)) {
+      settings.put("sslfactory", PemIdentity.class.getName());
     }
   }
 

@@ -43,6 +43,7 @@ public final class RestClient implements AutoCloseable {
           .build();
 
   private static final String TENANT_HEADER = "X-Tenant";
+  private static final String OPEN_WRITE = "; the write may have been applied";
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
   private static final Map<String, String> OPTIONS =
@@ -288,7 +289,10 @@ public final class RestClient implements AutoCloseable {
     String requestId = e.requestId().orElse("");
     if (e.getCause() instanceof IOException broken) {
       // The client knows which proxy it used; starting a server would not help then.
-      String reason = e.reason().contains(" through the proxy ") ? e.reason() : reason(broken);
+      String reason =
+          e.reason().contains(" through the proxy ")
+              ? e.reason()
+              : reason(broken) + (e.reason().endsWith(OPEN_WRITE) ? OPEN_WRITE : "");
       return new ApiException(0, "unreachable", reason, "", requestId);
     }
     String field = e.field().orElse("");

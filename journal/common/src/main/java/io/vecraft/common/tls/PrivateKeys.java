@@ -1,6 +1,7 @@
 package io.vecraft.common.tls;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -10,8 +11,12 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /**
  * Private keys in PEM, in the forms that OpenSSL and cert-manager write: PKCS#8 ({@code BEGIN
@@ -48,13 +53,19 @@ public final class PrivateKeys {
    * @throws GeneralSecurityException if there is none that can be used; its message says why
    */
   public static PrivateKey parse(String pem) throws GeneralSecurityException {
+    return parse(pem, Optional.empty());
+  }
+
+  /** The same, where a key in PKCS#8 may be encrypted. */
+  public static PrivateKey parse(String pem, Optional<String> passphrase)
+      throws GeneralSecurityException {
     Matcher block = BLOCK.matcher(pem);
     if (!block.find()) {
       throw new InvalidKeySpecException("the file has no line \"BEGIN PRIVATE KEY\"");
     }
     String kind = block.group(1);
     String body = block.group(2);
-    if (kind.startsWith("ENCRYPTED") || body.contains("ENCRYPTED")) {
+    if ((kind.startsWith("ENCRYPTED") && passphrase.isEmpty()) || body.contains("ENCRYPTED")) {
       throw new InvalidKeySpecException(
           "the private key is encrypted; store it without a passphrase (openssl pkey -in FILE)");
     }
@@ -66,12 +77,25 @@ public final class PrivateKeys {
     }
     return switch (kind) {
       case "PRIVATE KEY" -> key(der);
+      case "ENCRYPTED PRIVATE KEY" -> key(decrypt(der, passphrase.orElseThrow()));
       case "RSA PRIVATE KEY" -> key(wrap(RSA, der));
       case "EC PRIVATE KEY" -> key(wrap(element(SEQUENCE, EC, curve(der)), der));
       default ->
           throw new InvalidKeySpecException(
               "a \"" + kind + "\" cannot be used; a key of RSA or elliptic curves is needed");
     };
+  }
+
+  private static byte[] decrypt(byte[] der, String passphrase) throws GeneralSecurityException {
+    try {
+      var info = new EncryptedPrivateKeyInfo(der);
+      var secret = new PBEKeySpec(passphrase.toCharArray());
+      return info.getKeySpec(SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(secret))
+          .getEncoded();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new InvalidKeySpecException(
+          "the private key cannot be decrypted with the passphrase", e);
+    }
   }
 
   private static PrivateKey key(byte[] pkcs8) throws GeneralSecurityException {

@@ -15,6 +15,9 @@ public final class ExitCodes {
 
   /** The exit code of a command that ended with this error. */
   public static int of(ApiException failure) {
+    if (failure.code().equals("outcome_unknown")) {
+      return UNAVAILABLE;
+    }
     return switch (failure.status()) {
       case 404 -> NOT_FOUND;
       case 409 -> CONFLICT;

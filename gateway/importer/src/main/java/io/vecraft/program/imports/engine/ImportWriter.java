@@ -137,7 +137,9 @@ public final class ImportWriter implements AutoCloseable {
       try {
         deliver(batch);
       } catch (ApiException e) {
-        halves = e.status() == 413 ? BatchHalves.of(batch) : List.of();
+        // Halves have other request ids, so they would repeat what may have been written.
+        boolean isRefused = e.status() == 413 && !e.code().equals("outcome_unknown");
+        halves = isRefused ? BatchHalves.of(batch) : List.of();
         if (halves.isEmpty()) {
           throw refused.apply(batch, e);
         }
