@@ -9,6 +9,9 @@ HOME = Path(__file__).resolve().parents[2]
 COPIES = {
     "charts/vecraft-operator/Chart.yaml": r"^(?:version|appVersion): ",
     "docs/reference/java.md": r"<version>",
+    "docs/reference/typescript.md": r"vecraft-client-",
+    "gateway/clients/typescript/package.json": r'^  "version": "',
+    "gateway/clients/typescript/package-lock.json": r'"vecraft-client",\n +"version": "',
     "gateway/clients/python/src/vecraft_client/__init__.py": r'^__version__ = "',
     "gateway/edge/src/main/resources/io/vecraft/edge/openapi.json": r'^    "version": "',
     "gateway/edge/src/test/resources/io/vecraft/edge/openapi-source.json": r'^    "version": "',
@@ -17,7 +20,7 @@ COPIES = {
 [version] = re.findall("<revision>(.+)</revision>", (HOME / "pom.xml").read_text("utf-8"))
 for name, prefix in COPIES.items():
     text = (HOME / name).read_text("utf-8")
-    wanted, count = re.subn(rf"(?m)({prefix})\d[\w.-]+", rf"\g<1>{version}", text)
+    wanted, count = re.subn(rf"(?m)({prefix})\d[\w.-]+?(?=\.tgz|[^\w.-])", rf"\g<1>{version}", text)
     if not count or (wanted != text and "--check" in sys.argv):
         sys.exit(f"{name} lacks the version {version}: run {__file__}")
     if wanted != text:
