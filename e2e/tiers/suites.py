@@ -62,13 +62,14 @@ class Suite:
 
 HALVES = ("local", "kubernetes")
 DIVIDED_BY_FILE = ("launcher", "console", "follow")
-WITH_PYTEST = ("python/client", "python/package", *DIVIDED_BY_FILE)
+WITH_PYTEST = ("python/client", "python/package", "applications", *DIVIDED_BY_FILE)
 
 # These modules run their other tests also without etcd.
 TAGGED_ETCD = ("journal/catalog", "gateway/cli", "operator/kubernetes")
 
 LINT = Suite("lint", Tier.CI)
 KUBERNETES = Suite("kubernetes", Tier.CI, (Need.ENGINE, Need.MINIO), Lane.CLUSTER)
+APPLICATIONS = (Need.NPM, Need.CHROMIUM, Need.CURL, Need.GO, Need.NGINX, Need.HAPROXY)
 FROM_OUTSIDE = (
     Suite("python/client", Tier.FIRST, in_memory=True),
     Suite("python/package", Tier.FIRST, in_memory=True),
@@ -77,12 +78,14 @@ FROM_OUTSIDE = (
     Suite("launcher", Tier.CI, in_memory=True),
     Suite("console", Tier.CI, (Need.CHROMIUM, Need.NPM), in_memory=True),
     Suite("follow", Tier.CI, (Need.POSTGRES, Need.PGBOUNCER), in_memory=True),
+    Suite("typescript", Tier.CI, (Need.NPM,), in_memory=True),
     Suite("examples", Tier.CI, (Need.CURL,), in_memory=True),
     Suite("wheel", Tier.CI, lane=Lane.PACKAGE, in_memory=True),
     Suite("compat", Tier.CI, in_memory=True),
     KUBERNETES,
     Suite("api", Tier.ALL, in_memory=True),
     Suite("integrations", Tier.ALL, (Need.NPM,), in_memory=True),
+    Suite("applications", Tier.ALL, APPLICATIONS, Lane.ALONE, in_memory=True),
     Suite("package", Tier.ALL, lane=Lane.PACKAGE),
     Suite("cluster", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
     Suite("cluster-scripts", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
