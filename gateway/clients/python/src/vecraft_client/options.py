@@ -169,6 +169,8 @@ class SearchOptions(QueryOptions, total=False):
     """Prefers records by their fields, such as ``[{"field": "added", "half": "30d"}]``."""
     by_passage: Annotated[bool, _flag]
     """Each hit is one passage, and its metadata lacks the whole text."""
+    passage_cutoff: Annotated[float | None, number]
+    """With ``by_passage``: drops less similar passages, unless they have all the words."""
     using: Annotated[str | None, text_of]
     """The name of the vector to compare with."""
     exact: Annotated[bool, _flag]

@@ -49,6 +49,8 @@ class HitPassage(Passage):
     score: float | None = None
     #: Above these words, if the text is Markdown. It also names a slide or a sheet.
     heading: str | None = None
+    #: The header row of the table in whose later rows it begins.
+    header: str | None = None
 
     @property
     def place(self) -> str:
@@ -56,7 +58,7 @@ class HitPassage(Passage):
         return self.heading or (f"page {self.page}" if self.page else f"line {self.line}")
 
     def __str__(self) -> str:
-        return f"{self.place}: {self.text}"
+        return f"{self.place}: " + "\n".join(filter(None, (self.header, self.text)))
 
     def __repr__(self) -> str:
         return f"HitPassage({self.place}: {self.marked()!r})"
@@ -74,6 +76,7 @@ def passages_of(bodies: list[Json] | None) -> list[HitPassage]:
             page=p.get("page"),
             score=p.get("score"),
             heading=p.get("heading"),
+            header=p.get("header"),
         )
         for p in bodies or ()
     ]

@@ -61,6 +61,7 @@ def by_passage(hits: list[SearchResult]) -> list[SearchResult]:
 def _part(passage: HitPassage) -> Json:
     page = {"_page": passage.page} if passage.page else {}
     heading = {"_heading": passage.heading} if passage.heading else {}
+    heading |= {"_header": passage.header} if passage.header else {}
     return {TEXT: passage.text, "_start": passage.start, "_line": passage.line, **page, **heading}
 
 

@@ -38,6 +38,7 @@ class VecraftRetriever(BaseRetriever):
     passages: int | None = None
     by_passage: bool = False
     score_threshold: float | None = None
+    passage_cutoff: float | None = None
 
     def _get_relevant_documents(
         self, query: str, *, run_manager: CallbackManagerForRetrieverRun, **kwargs: Any
@@ -55,6 +56,7 @@ class VecraftRetriever(BaseRetriever):
         # LangChain passes its own keyword on.
         given.pop("verbose", None)
         more = {"by_passage": self.by_passage, "score_threshold": self.score_threshold}
+        more["passage_cutoff"] = self.passage_cutoff
         return {name: getattr(self, name) for name in names} | more | given
 
     def _document(self, hit: SearchResult) -> Document:

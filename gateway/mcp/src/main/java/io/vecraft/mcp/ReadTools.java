@@ -28,7 +28,9 @@ final class ReadTools {
     if (call.has("text") || call.has("vector")) {
       body.setAll(
           call.body("text", "vector", "mode", "boost", "match", "using", "highlight", "passages"));
-      body.setAll(call.body("typos", "prefix", "synonyms", "by_passage", "score_threshold"));
+      body.setAll(
+          call.body(
+              "typos", "prefix", "synonyms", "by_passage", "score_threshold", "passage_cutoff"));
       found = call.post("/search", body, RESULTS);
     } else {
       found = list(call, body);
@@ -82,6 +84,7 @@ final class ReadTools {
             "using",
             "passages",
             "by_passage",
+            "passage_cutoff",
             "score_threshold")) {
       if (call.has(argument)) {
         throw Checks.invalid("it needs a text or a vector to search for", argument);

@@ -10,6 +10,7 @@ import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.PassageChoice;
+import io.vecraft.proto.storage.PassageChoice.Matches;
 import io.vecraft.storage.read.NamedVectors;
 import java.util.Collection;
 import java.util.List;
@@ -54,7 +55,14 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<Text
                     TextField.newBuilder().setRevision(TextFields.revision(collection)).build()));
     choice.setBestOfAll(request.getByPassage().getWanted());
     if (request.getByPassage().hasMinScore() && vector.isPresent()) {
-      choice.setMinScore(request.getByPassage().getMinScore());
+      choice
+          .setMinScore(request.getByPassage().getMinScore())
+          .setMatches(request.getByPassage().getKeepsMatches() ? Matches.KEPT : Matches.REPORTED);
+    }
+    for (String field : List.of("title", TextFields.FILE_NAMES)) {
+      if (collection.containsTextFields(field)) {
+        choice.addTitleFields(field);
+      }
     }
     return limit == 0
         ? Optional.empty()

@@ -21,11 +21,13 @@ import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.VectorKind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads the records of one page, and gives the hits what the tree asks for. */
 final class PageHits {
@@ -129,19 +131,39 @@ final class PageHits {
    * @param groups the hits by their group; all under {@link Groups#NO_VALUE} without groups
    */
   void read(Map<FilterValue, List<Candidate>> groups) {
+    read(groups, _ -> {});
+  }
+
+  /**
+   * Asks for further records of the page.
+   *
+   * @param then is given all records so far, if the hits get passages
+   */
+  void read(Map<FilterValue, List<Candidate>> groups, Consumer<Collection<StoredRecord>> then) {
+    int before = rows.size();
     groups.forEach((group, hits) -> hits.forEach(hit -> rows.add(new Row(hit, group))));
     if (readsAhead) {
       return;
     }
     var distinct = new LinkedHashSet<String>();
-    for (Row row : rows) {
+    for (Row row : rows.subList(before, rows.size())) {
       distinct.add(row.hit().id());
     }
     List<String> ids = List.copyOf(distinct);
     if (passages.isPresent()) {
       passages
           .get()
-          .addTo(fetchTask(), groups.values(), task -> rounds.fetch(ids, task, records::putAll));
+          .addTo(
+              fetchTask(),
+              groups.values(),
+              task ->
+                  rounds.fetch(
+                      ids,
+                      task,
+                      found -> {
+                        records.putAll(found);
+                        then.accept(records.values());
+                      }));
     } else {
       rounds.fetch(ids, fetchTask(), records::putAll);
     }

@@ -174,7 +174,8 @@ final class TreeRun {
         && !source.options().bounded()
         && !isSorted()) {
       // Only a walk of a graph finds better records by looking for more.
-      boolean needsNoMore = request.getShortFirstPage() || !source.hasDistances();
+      boolean needsNoMore =
+          request.getShortFirstPage() || (!source.hasDistances() && !asked.hasByPassage());
       if (needsNoMore && isFirstPage(request) && !facets.countsMatches()) {
         hits.beginsSource(alone && source.hasDistances());
         source.read(end, Optional.empty(), list -> cutPage(list, end, Optional.empty()));
@@ -314,6 +315,10 @@ final class TreeRun {
    */
   private void cutPage(Ranking list, int depth, Optional<Listing> listing) {
     if (request.getK() == 0) {
+      return;
+    }
+    if (asked.hasByPassage()) {
+      new PassageRanking(asked, hits, listing, tree, place).read(list, 0, end);
       return;
     }
     if (groups.isEmpty()) {

@@ -1,9 +1,13 @@
 package io.vecraft.index.text;
 
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.metadata.FieldTexts;
+import io.vecraft.index.metadata.StoredJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -31,6 +35,12 @@ public final class PassageWords {
   private final WordPlaces places;
   private final Map<String, List<Integer>> marked = new HashMap<>();
   private final Map<LeafReaderContext, Map<String, Cursor>> cursors = new IdentityHashMap<>(2);
+
+  /** The terms that the title of the record has. */
+  private final BitSet inTitle = new BitSet();
+
+  /** A correction stands in for a word that no record has. */
+  private final int corrections;
 
   /** The text of the record while its places are unknown. */
   private Optional<String> unanalysed = Optional.empty();
@@ -60,6 +70,7 @@ public final class PassageWords {
   public PassageWords(Analysis analysis, List<String> queries, List<TermGroup> groups) {
     this.analysis = analysis;
     this.highlighter = new Highlighter(analysis, queries, groups, 1, Integer.MAX_VALUE);
+    this.corrections = Math.max(0, queries.size() - 1);
     this.hasGroups = !groups.isEmpty();
     this.places =
         new WordPlaces(
@@ -72,15 +83,21 @@ public final class PassageWords {
     return bytes > PlaceFields.LENGTH_MIN;
   }
 
-  /** Moves to a row by the index alone; false if that has no places of it. */
-  public boolean moveTo(TextView view, IndexedField field, int row, Runnable check) {
+  /** Moves to a row by the index; false if that has no places of it. */
+  public boolean moveTo(
+      TextView view, IndexedField field, int row, StoredJson metadata, Runnable check) {
     List<LeafReaderContext> leaves = view.reader().leaves();
     LeafReaderContext leaf = leaves.get(ReaderUtil.subIndex(row, leaves));
     int document = row - leaf.docBase;
     return TextView.unchecked(() -> {
       Optional<PostingsEnum> entries = cursor(leaf, PlaceFields.OUTLINE).at(document);
+      if (entries.isEmpty()) {
+        entries = cursor(leaf, PlaceFields.EARLIER_OUTLINE).at(document);
+      }
       if (entries.isPresent()) {
-        outline.read(entries.get());
+        if (!outline.read(entries.get())) {
+          outline.read(metadata.bytes(0, metadata.length()), check);
+        }
         places.read(
             cursor(leaf, view.names(field).terms()).terms,
             document,
@@ -111,13 +128,34 @@ public final class PassageWords {
     return outline;
   }
 
-  /** BM25 among the passages of the text, so a word that all of it is about counts little. */
-  public void score(Spans passages, float[] scores) {
-    int count = passages.count();
-    Arrays.fill(scores, 0, count, 0);
-    if (count < 2) {
-      return;
+  /** Lets the words of these fields of the record count for each of its passages. */
+  public void readTitle(StoredJson metadata, List<FieldPath> fields) {
+    inTitle.clear();
+    if (!fields.isEmpty() && places.terms() > 0) {
+      byte[] rest = outline.withoutText(metadata);
+      for (FieldPath field : fields) {
+        for (String title : FieldTexts.of(rest, field).texts()) {
+          analysis.analyse(
+              title, chain -> places.number(chain.term().toString()).ifPresent(inTitle::set));
+        }
+      }
     }
+  }
+
+  /** The passages that have all words of the query, together with the title. */
+  public BitSet withAllWords(Spans passages) {
+    analyse();
+    int[] counts = new int[passages.count()];
+    forEach(passages, (passage, term, _) -> counts[passage] += inTitle.get(term) ? 0 : 1);
+    int needed = Math.max(1, places.terms() - corrections) - inTitle.cardinality();
+    var found = new BitSet();
+    for (int i = 0; i < counts.length; i++) {
+      found.set(i, counts[i] >= needed);
+    }
+    return found;
+  }
+
+  private void analyse() {
     if (unanalysed.isPresent()) {
       try {
         places.read(analysis, unanalysed.get());
@@ -126,8 +164,19 @@ public final class PassageWords {
       }
       unanalysed = Optional.empty();
     }
+  }
+
+  /** BM25 among the passages of the text, so a word that all of it is about counts little. */
+  public void score(Spans passages, float[] scores) {
+    int count = passages.count();
+    Arrays.fill(scores, 0, count, 0);
+    if (count < 2) {
+      return;
+    }
+    analyse();
     double[] weights = new double[places.terms()];
     forEach(passages, (_, term, _) -> weights[term]++);
+    inTitle.stream().forEach(term -> weights[term] = count);
     Arrays.setAll(
         weights, term -> Math.log(1 + (count - weights[term] + 0.5) / (weights[term] + 0.5)));
     double average = (double) passages.end(count - 1) / count;

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * because Lucene packs positions and reads them in blocks. Reused for each row, by one thread.
  */
 final class PlaceFields {
-  static final String OUTLINE = "outline";
+  /** Each release reads the whole text of a record whose outline has a name that it lacks. */
+  static final String OUTLINE = "outline2";
+
+  static final String EARLIER_OUTLINE = "outline";
   static final String OFFSETS = "offsets";
   static final BytesRef TERM = new BytesRef("-");
 
@@ -52,9 +55,7 @@ final class PlaceFields {
 
   void addTo(List<IndexableField> document, byte[] metadata) {
     if (!outline.read(metadata, () -> {}).isEmpty()) {
-      document.add(
-          new Field(
-              OUTLINE, new Tokens(outline.passages().count() + 1, i -> i, outline::entry), TYPE));
+      document.add(new Field(OUTLINE, new Tokens(outline.size(), i -> i, outline::entry), TYPE));
       document.add(new Field(OFFSETS, new Tokens(offsets.length(), this::offset, _ -> null), TYPE));
     }
   }

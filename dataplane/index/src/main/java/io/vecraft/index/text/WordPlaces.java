@@ -58,6 +58,10 @@ final class WordPlaces {
     return terms;
   }
 
+  Optional<Integer> number(String term) {
+    return Optional.ofNullable(numbers.get(term));
+  }
+
   int size() {
     return size;
   }

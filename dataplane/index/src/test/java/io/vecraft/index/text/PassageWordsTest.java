@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.commonmark.parser.Parser;
+import org.commonmark.renderer.html.HtmlRenderer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,7 +86,7 @@ class PassageWordsTest {
         var indexed = new PassageWords(analysis, query, groups);
         var read = new PassageWords(analysis, query, groups);
         try (TextView view = index.view(row + 1)) {
-          assertThat(indexed.moveTo(view, field, row, () -> {})).isTrue();
+          assertThat(indexed.moveTo(view, field, row, StoredJson.of(metadata), () -> {})).isTrue();
         }
         read.moveTo(metadata, () -> {});
         Spans spans = indexed.outline().passages();
@@ -123,6 +126,71 @@ class PassageWordsTest {
                         .count());
       }
     }
+  }
+
+  @Test
+  void eachWordIsUnderTheHeadingThatCommonMarkGivesIt() throws IOException {
+    List<String> starts =
+        List.of(
+            "",
+            "",
+            "",
+            "\n",
+            "# ",
+            "## ",
+            "#",
+            "   # ",
+            "    # ",
+            "> ",
+            "> # ",
+            "- ",
+            "- # ",
+            "```\n",
+            "````\n",
+            "~~~\n",
+            "```a``` ",
+            "===\n",
+            "---\n",
+            "<!--\n",
+            "-->\n",
+            "<div>\n");
+    var random = new Random(3);
+    for (int round = 0; round < 200; round++) {
+      var text = new StringBuilder("😀\n\n");
+      for (int word = 0; word < 200; word++) {
+        text.append(starts.get(random.nextInt(starts.size())))
+            .append("w")
+            .append(word)
+            .append("é\n");
+      }
+      String html =
+          HtmlRenderer.builder().build().render(Parser.builder().build().parse("" + text));
+      byte[] metadata =
+          new ObjectMapper()
+              .writeValueAsBytes(Map.of("text", "" + text, "text_format", "markdown"));
+      var outline = new TextOutline();
+      outline.read(metadata, () -> {});
+      for (int word = 0; word < 200; word += 7) {
+        String name = "w" + word + "é";
+        List<String> expected =
+            Pattern.compile("(?s)<h\\d>(.*?)</h\\d>")
+                .matcher(html)
+                .results()
+                .filter(heading -> heading.start() < html.indexOf(name))
+                .map(heading -> wordsOf(heading.group(1)))
+                .reduce(List.of(), (_, last) -> last);
+        int at = text.codePointCount(0, text.indexOf(name));
+        int start = Math.max(0, at - random.nextInt(60));
+        var marked = List.of(at - start, at - start + name.length());
+        String heading =
+            outline.cite(StoredJson.of(metadata), start, at + name.length(), _ -> marked).heading();
+        assertThat(wordsOf(heading)).as("%s in %s", name, text).isEqualTo(expected);
+      }
+    }
+  }
+
+  private static List<String> wordsOf(String text) {
+    return Pattern.compile("w\\d+é").matcher(text).results().map(MatchResult::group).toList();
   }
 
   private static String some(Random random, int count) {

@@ -38,6 +38,17 @@ public record HitPassage(
     return heading().orElse(null);
   }
 
+  /** The header row of the table in whose later rows it begins. */
+  public Optional<String> header() {
+    return LaterParts.header(passage);
+  }
+
+  @JsonProperty(value = "header", access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private @Nullable String headerOrNull() {
+    return header().orElse(null);
+  }
+
   static List<HitPassage> listOf(JsonNode passages) {
     if (passages.isEmpty()) {
       return List.of();
@@ -47,7 +58,8 @@ public record HitPassage(
       JsonNode page = one.path("page");
       all.add(
           new HitPassage(
-              LaterParts.withHeading(Passage.of(one), one.path("heading").asText()),
+              LaterParts.withContext(
+                  Passage.of(one), one.path("heading").asText(), one.path("header").asText()),
               one.path("end").asInt(),
               one.path("line").asInt(),
               page.isNumber() ? OptionalInt.of(page.asInt()) : OptionalInt.empty(),

@@ -158,12 +158,14 @@ final class LaterParts {
     return response.hits() instanceof Hits all ? all.nextId : Optional.empty();
   }
 
-  /** The ranges of a passage, with its heading. */
+  /** The ranges of a passage, with its heading and the header of its table. */
   private static final class Ranges extends AbstractList<Passage.Range> {
     private final List<Passage.Range> ranges;
     private final String heading;
+    private final String header;
 
-    Ranges(List<Passage.Range> ranges, String heading) {
+    Ranges(List<Passage.Range> ranges, String heading, String header) {
+      this.header = header;
       this.ranges = ranges;
       this.heading = heading;
     }
@@ -179,17 +181,25 @@ final class LaterParts {
     }
   }
 
-  static Passage withHeading(Passage passage, String heading) {
-    return heading.isEmpty()
+  static Passage withContext(Passage passage, String heading, String header) {
+    return heading.isEmpty() && header.isEmpty()
         ? passage
         : new Passage(
             passage.text(),
-            new Ranges(passage.ranges(), heading),
+            new Ranges(passage.ranges(), heading, header),
             passage.startCodePoint(),
             passage.element());
   }
 
   static Optional<String> heading(Passage passage) {
-    return passage.ranges() instanceof Ranges all ? Optional.of(all.heading) : Optional.empty();
+    return passage.ranges() instanceof Ranges all && !all.heading.isEmpty()
+        ? Optional.of(all.heading)
+        : Optional.empty();
+  }
+
+  static Optional<String> header(Passage passage) {
+    return passage.ranges() instanceof Ranges all && !all.header.isEmpty()
+        ? Optional.of(all.header)
+        : Optional.empty();
   }
 }

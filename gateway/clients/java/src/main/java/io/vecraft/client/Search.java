@@ -179,6 +179,11 @@ public final class Search extends PageOptions<Search> {
     return with("by_passage", true);
   }
 
+  /** With {@link #byPassage}: drops less similar passages, unless they have all the words. */
+  public Search passageCutoff(double score) {
+    return with("passage_cutoff", score);
+  }
+
   /** Uses the standby embedding in place of the serving one. */
   public Search standby() {
     return with("standby", true);

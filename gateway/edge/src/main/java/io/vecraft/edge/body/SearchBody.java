@@ -126,6 +126,12 @@ public final class SearchBody {
               SearchParams::byPassage,
               "Each result is one passage, and its metadata lacks the whole text. k, offset and"
                   + " score_threshold then apply to passages")
+          .field(
+              "passage_cutoff",
+              Types.fraction(),
+              SearchParams::passageCutoff,
+              "With by_passage: leaves out passages with a lower score, unless they have all words"
+                  + " of the text")
           .take(ReadFields.STANDBY, p -> p.read)
           .take(PageFields.TABLE, SearchParams::page);
 

@@ -102,6 +102,7 @@ final class PageMessages {
     var passage =
         HitPassage.newBuilder()
             .setHeading(found.getHeading())
+            .setHeader(found.getHeader())
             .setText(found.getText())
             .setStart(found.getStart())
             .setEnd(found.getEnd())

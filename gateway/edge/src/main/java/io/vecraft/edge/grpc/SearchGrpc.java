@@ -115,6 +115,9 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
       TABLE.set("exact", true, checks, params);
     }
     params.include(new Include(true, request.getIncludeVector()));
+    if (request.hasPassageCutoff()) {
+      TABLE.set("passage_cutoff", request.getPassageCutoff(), checks, params);
+    }
     if (request.hasScoreThreshold()) {
       TABLE.set("score_threshold", request.getScoreThreshold(), checks, params);
     }

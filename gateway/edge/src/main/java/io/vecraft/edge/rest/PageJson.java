@@ -227,6 +227,9 @@ final class PageJson {
       if (!passage.getHeading().isEmpty()) {
         out.text("heading", passage.getHeading());
       }
+      if (!passage.getHeader().isEmpty()) {
+        out.text("header", passage.getHeader());
+      }
       if (passage.getPage() > 0) {
         out.number("page", passage.getPage());
       }

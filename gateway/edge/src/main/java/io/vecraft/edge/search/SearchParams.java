@@ -35,6 +35,7 @@ public final class SearchParams {
   public String mode = "";
   int k = Checks.DEFAULT_K;
   Optional<Float> scoreThreshold = Optional.empty();
+  Optional<Float> passageCutoff = Optional.empty();
   Optional<Float> textWeight = Optional.empty();
   boolean matchAll;
   Optional<Boolean> typos = Optional.empty();
@@ -147,6 +148,10 @@ public final class SearchParams {
 
   public void k(int count) {
     k = count;
+  }
+
+  public void passageCutoff(float score) {
+    passageCutoff = Optional.of(score);
   }
 
   public void scoreThreshold(float score) {

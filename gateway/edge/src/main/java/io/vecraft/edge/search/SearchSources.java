@@ -40,6 +40,10 @@ enum SearchSources {
       boolean hasVector,
       Supplier<CollectionDefinition> definition,
       String textField) {
+    if (search.passageCutoff.isPresent()
+        && (search.scoreThreshold.isPresent() || !search.pageOptions().hasByPassage())) {
+      throw Checks.invalid("it needs by_passage, and excludes score_threshold", "passage_cutoff");
+    }
     Supplier<CollectionDefinition> once = Suppliers.memoize(definition::get);
     SearchSources sources = chosen(search, hasText, hasVector, once, textField);
     // An empty search box has no words, whatever the collection and the mode have.

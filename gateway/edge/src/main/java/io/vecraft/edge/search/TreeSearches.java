@@ -71,6 +71,8 @@ final class TreeSearches {
         .scoreThreshold
         .filter(_ -> shared.hasByPassage())
         .ifPresent(score -> shared.getByPassageBuilder().setMinScore(score));
+    search.passageCutoff.ifPresent(
+        score -> shared.getByPassageBuilder().setMinScore(score).setKeepsMatches(true));
     this.page = shared.build();
   }
 

@@ -11,6 +11,8 @@ import io.vecraft.client.VecraftClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,20 @@ class BestPassagesTest {
                   .heading())
           .contains("Leave");
     }
+  }
+
+  @Test
+  void recordsWithoutATextTakeNoPlace() {
+    server.ok("PUT", "titles", "{'text_fields':{'title':{},'text':{}},'shards':2}");
+    server.upsert(
+        "titles",
+        IntStream.range(0, 158)
+            .mapToObj(n ->
+                (n < 8 ? "{'text':'a heron %d'}" : "{'metadata':{'title':'heron weir'}}")
+                    .formatted(n))
+            .collect(Collectors.joining(",")));
+    assertThat(best("titles", "heron weir", ",'k':3")).hasSize(3);
+    assertThat(best("titles", "heron weir", ",'k':9")).hasSize(8);
   }
 
   @Test

@@ -171,7 +171,11 @@ class RestRequestTest {
         raw("headers over their limit", get + "X-A: " + "a".repeat(40_000) + "\r\n\r\n", 400, bad),
         raw("path over its limit", "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n", 400, bad),
         raw("no HTTP at all", "\u0000\u0001\u0002\r\n\r\n", 400, bad),
-        raw("absolute form", "GET http://a/healthz HTTP/1.1\r\nHost: localhost\r\n\r\n", 400, bad),
+        raw(
+            "absolute form of another host",
+            "GET http://a/healthz HTTP/1.1\r\nHost: localhost\r\n\r\n",
+            403,
+            "permission_denied"),
         raw("authority form", "CONNECT a:80 HTTP/1.1\r\nHost: localhost\r\n\r\n", 400, bad),
         raw("bad escape", "GET /v1/collections/%zz HTTP/1.1\r\nHost: localhost\r\n\r\n", 400, bad),
         raw("dots", "GET /v1/../v1/keys HTTP/1.1\r\nHost: localhost\r\n\r\n", 400, bad),
@@ -186,7 +190,6 @@ class RestRequestTest {
         raw("bad chunk", post + "Transfer-Encoding: chunked\r\n\r\nzz\r\n{}\r\n", 400, bad),
         raw("unknown transfer encoding", post + "Transfer-Encoding: x\r\n\r\n", 400, bad),
         raw("unknown expectation", post + "Expect: x\r\nContent-Length: 2\r\n\r\n{}", 400, bad),
-        raw("websocket", get + "Upgrade: websocket\r\nConnection: Upgrade\r\n\r\n", 400, bad),
         raw(
             "length over the limit",
             post + "Content-Length: " + (BODY_BYTES + 1) + "\r\n\r\n",

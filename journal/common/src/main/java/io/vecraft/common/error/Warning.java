@@ -52,6 +52,9 @@ public record Warning(String code, String field, String message, Optional<Record
   /** A query asks for passages in a collection without them. */
   public static final String NO_PASSAGES = "no_passages";
 
+  /** A threshold has dropped a passage that has all words of the query. */
+  public static final String MATCH_DROPPED = "match_dropped";
+
   /** Records that a search by vector would cover still wait for their vectors. */
   public static final String VECTORS_PENDING = "vectors_pending";
 

@@ -1,6 +1,7 @@
 package io.vecraft.storage.shard.task;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.StoredJson;
 import io.vecraft.index.text.IndexedField;
 import io.vecraft.index.text.PassageWords;
@@ -9,7 +10,9 @@ import io.vecraft.index.text.TextOutline;
 import io.vecraft.index.text.TextView;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.storage.FoundPassage;
+import io.vecraft.proto.storage.FoundPassageOrBuilder;
 import io.vecraft.proto.storage.PassageChoice;
+import io.vecraft.proto.storage.PassageChoice.Matches;
 import io.vecraft.proto.storage.VectorQuery;
 import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.ShardState;
@@ -17,9 +20,12 @@ import io.vecraft.storage.shard.state.ShardText;
 import io.vecraft.storage.shard.state.VectorColumn;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 
 /**
  * Chooses the passages that a hit shows: by the sum of their similarity to the query's vector and
@@ -38,12 +44,15 @@ final class BestPassages implements AutoCloseable {
   private final Optional<PassageValues> column;
   private final Optional<PassageSearch> byVector;
   private final IndexedField field;
+  private final List<FieldPath> titleFields;
   private final PassageWords words;
   private Optional<TextView> view = Optional.empty();
   private boolean hasAskedIndex;
 
   /** The best rank scores so far. Records come the best first, so most need no work. */
   private final PriorityQueue<Float> winners = new PriorityQueue<>();
+
+  private final Set<String> texts = new HashSet<>();
 
   // By passage; they are reused for each record.
   private float[] similarities = new float[0];
@@ -75,6 +84,7 @@ final class BestPassages implements AutoCloseable {
                     deadline,
                     limit));
     this.field = ShardText.field(TextFields.DEFAULT, choice.getAnalysis());
+    this.titleFields = choice.getTitleFieldsList().stream().map(FieldPath::parse).toList();
     this.words =
         new PassageWords(
             field.analysis(),
@@ -93,7 +103,7 @@ final class BestPassages implements AutoCloseable {
             .filter(_ -> state.hasVector(choice.getVector().getName(), asOf).test(row))
             .map(values -> values.spans(row));
     boolean isCompared = embedded.isPresent() && byVector.isPresent();
-    if (choice.hasMinScore() && !isCompared) {
+    if (choice.hasMinScore() && !isCompared && choice.getMatches() != Matches.KEPT) {
       return List.of();
     }
     StoredJson metadata = state.payloads().inPlace(state.rows().payload(row));
@@ -102,7 +112,11 @@ final class BestPassages implements AutoCloseable {
     if (!words.outline().fits(spans)) {
       return List.of();
     }
+    if (spans.count() > 1 || choice.hasMinScore()) {
+      words.readTitle(metadata, titleFields);
+    }
     score(row, spans, isCompared);
+    boolean dropsMatch = choice.hasMinScore() && applyThreshold(spans, isCompared);
     var found = new ArrayList<FoundPassage>();
     int first = 0;
     float rank = ofRecord;
@@ -118,16 +132,45 @@ final class BestPassages implements AutoCloseable {
       if (sums[best] < 0 || (choice.getBestOfAll() > 0 && !matches) || !mayWin(rank)) {
         break;
       }
-      winners.add(rank);
-      if (winners.size() > choice.getBestOfAll()) {
-        winners.remove();
-      }
       sums[best] = -1;
       FoundPassage.Builder passage =
           cite(metadata, spans.start(best), spans.end(best)).setRankScore(rank);
+      if (choice.getBestOfAll() > 0 && !compete(passage, found)) {
+        continue;
+      }
       found.add((isCompared ? passage.setScore(similarities[best]) : passage).build());
     }
+    if (dropsMatch && found.isEmpty()) {
+      found.add(FoundPassage.newBuilder().setDropped(true).setRankScore(ofRecord).build());
+    }
     return found;
+  }
+
+  /** Equal passages take one place. Returns false if its own record has given it already. */
+  private boolean compete(FoundPassageOrBuilder passage, List<FoundPassage> ofRecord) {
+    if (!texts.add(passage.getText())) {
+      return ofRecord.stream().noneMatch(other -> other.getText().equals(passage.getText()));
+    }
+    winners.add(passage.getRankScore());
+    if (winners.size() > choice.getBestOfAll()) {
+      winners.remove();
+    }
+    return true;
+  }
+
+  /** A passage that it drops gets a negative sum. Returns whether that is to be reported. */
+  private boolean applyThreshold(Spans spans, boolean isCompared) {
+    BitSet matches =
+        choice.getMatches() == Matches.DROPPED ? new BitSet() : words.withAllWords(spans);
+    boolean dropsMatch = false;
+    for (int i = 0; i < spans.count(); i++) {
+      boolean isSpared = matches.get(i) && choice.getMatches() == Matches.KEPT;
+      if (!isSpared && (!isCompared || similarities[i] < choice.getMinScore())) {
+        sums[i] = -1;
+        dropsMatch |= matches.get(i);
+      }
+    }
+    return dropsMatch;
   }
 
   private boolean mayWin(float rank) {
@@ -160,13 +203,12 @@ final class BestPassages implements AutoCloseable {
               ? state.text().refreshedView(List.of(field), end)
               : state.text().nearView(field, end, deadline);
     }
-    if (!isLong || view.isEmpty() || !words.moveTo(view.get(), field, row, check)) {
+    if (!isLong || view.isEmpty() || !words.moveTo(view.get(), field, row, metadata, check)) {
       limit.spend((long) WorkLimit.ANALYSED_BYTE * metadata.length());
       words.moveTo(metadata.bytes(0, metadata.length()), check);
     }
   }
 
-  /** A passage below the threshold gets a negative sum. */
   private void score(int row, Spans spans, boolean isCompared) {
     int count = spans.count();
     limit.spend((long) PASSAGE_WORK * count);
@@ -181,9 +223,6 @@ final class BestPassages implements AutoCloseable {
     if (isCompared) {
       byVector.orElseThrow().score(row, similarities);
       addScaled(similarities, count);
-    }
-    for (int i = 0; choice.hasMinScore() && i < count; i++) {
-      sums[i] = similarities[i] < choice.getMinScore() ? -1 : sums[i];
     }
   }
 
@@ -210,7 +249,8 @@ final class BestPassages implements AutoCloseable {
         .addAllRanges(cited.ranges())
         .setLine(cited.line())
         .setPage(cited.page())
-        .setHeading(cited.heading());
+        .setHeading(cited.heading())
+        .setHeader(cited.header());
   }
 
   @Override

@@ -38,6 +38,9 @@ public final class PageText {
                       ? ", " + TerminalText.flat(passage.get("heading").asText())
                       : ":" + passage.path("line");
           lines.add(TerminalText.flat(hit.path("id").asText() + place));
+          if (passage.has("header")) {
+            lines.add("    " + TerminalText.flat(passage.get("header").asText()));
+          }
           lines.add("    " + TerminalText.flat(marked(passage)));
         }
       }
