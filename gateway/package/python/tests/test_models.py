@@ -149,6 +149,6 @@ def test_another_architecture_is_refused_by_name(db: vecraft.Database, tmp_path:
     cached = _commands.run(["model", "download", "english"], "model_unavailable").strip()
     for name in ("tokenizer.json", "model.safetensors"):
         (tmp_path / name).symlink_to(Path(cached, name))
-    (tmp_path / "config.json").write_text('{"model_type": "mpnet"}')
-    with pytest.raises(VecraftError, match=r"Only BERT.*mpnet"):
+    (tmp_path / "config.json").write_text('{"model_type": "deberta"}')
+    with pytest.raises(VecraftError, match=r"Only BERT.*deberta"):
         db.create_collection("other", embedding=tmp_path)

@@ -20,11 +20,12 @@ if TYPE_CHECKING:
     from vecraft_client.options import CollectionChanges
 
 
-def allow(folder: Path, model: str) -> None:
+def allow(folder: Path, model: str, precision: object = None) -> None:
     """Downloads the model if necessary, with progress on standard error, and allows it."""
     if _is_allowed(folder, model):
         return
-    _commands.run(["model", "allow", f"--data={folder}", "--", model], "model_unavailable")
+    more = [f"--precision={precision}"] if precision in ("float32", "int8") else []
+    _commands.run(["model", "allow", f"--data={folder}", *more, "--", model], "model_unavailable")
 
 
 def _is_allowed(folder: Path, model: str) -> bool:
@@ -62,7 +63,7 @@ def allowed(folder: Path | None, provider: Any) -> Any:
         if isinstance(model, str):
             # The digest of a stored definition finds a model whose folder has moved.
             if "digest" not in provider or not model.startswith("/") or os.path.isdir(model):
-                allow(folder, model)
+                allow(folder, model, provider.get("precision"))
             return {**provider, "model": name_of(model)}
     return provider
 

@@ -2,12 +2,14 @@ package io.vecraft.program.cli;
 
 import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.ModelSource;
+import io.vecraft.inference.model.Precision;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.output.Output;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,6 +46,24 @@ final class ModelCommand implements Runnable {
         converter = ModelArgument.class,
         description = ModelArgument.FORMS + ".")
     ModelSource model = ModelSource.parse(ModelSource.EXAMPLE);
+
+    @Option(
+        names = "--precision",
+        paramLabel = "PRECISION",
+        description =
+            "Choose the weights for float32 or int8, as that setting of a collection does.")
+    Optional<String> precision = Optional.empty();
+
+    ModelSource weights() {
+      return precision
+          .map(text ->
+              Precision.of(text)
+                  .orElseThrow(() ->
+                      new ParameterException(
+                          spec.commandLine(), "--precision needs float32 or int8")))
+          .map(model::in)
+          .orElse(model);
+    }
   }
 
   @Command(
@@ -53,7 +73,7 @@ final class ModelCommand implements Runnable {
   static final class Download extends Action {
     @Override
     public Integer call() {
-      new Output(spec.commandLine().getOut()).line("%s", ModelDownloads.download(model));
+      new Output(spec.commandLine().getOut()).line("%s", ModelDownloads.download(weights()));
       return ExitCodes.OK;
     }
   }
@@ -74,7 +94,7 @@ final class ModelCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
-      ModelDownloads.prepare(model);
+      ModelDownloads.prepare(weights());
       new AllowedModels(data).add(model);
       new Output(spec.commandLine().getOut()).line("Allowed model %s for %s.", model.name(), data);
       return ExitCodes.OK;

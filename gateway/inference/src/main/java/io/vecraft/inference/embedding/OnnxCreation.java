@@ -174,12 +174,18 @@ final class OnnxCreation {
     if (model.supports(pooling)) {
       return;
     }
+    String lack =
+        model.isBuilt()
+            ? "from safetensors the server runs only a usual pooling, and Dense layers that have model.safetensors and the activation Tanh or none: export it to ONNX"
+            : "its ONNX file has no output sentence_embedding: export it";
     throw Reader.invalid(
         "pooling",
         pooling == Pooling.MODEL
-            ? "is left to model %s%s, but its ONNX file has no output sentence_embedding: export it with all its layers"
+            ? "is left to model %s%s, but %s with all its layers"
                 .formatted(
-                    name, model.config().leftToGraph().map(by -> " because of " + by).orElse(""))
+                    name,
+                    model.config().leftToGraph().map(by -> " because of " + by).orElse(""),
+                    lack)
             : "must be model, because model %s has no output for tokens".formatted(name));
   }
 

@@ -105,7 +105,9 @@ record OnnxWarnings(OnnxSettings settings, SentenceModel model) {
     Optional<PrefixHint> hint = model.config().prefixHint();
     String ofQueries = hint.map(PrefixHint::query).orElse(asks.queryPrefix());
     String ofDocuments = hint.map(PrefixHint::document).orElse(asks.documentPrefix());
-    if (has.hasPrefix() || text.startsWith((query ? ofQueries : ofDocuments).strip())) {
+    // An instruction has its caller's own words.
+    String expected = (query ? ofQueries : ofDocuments).replaceFirst("(?s)^(Instruct:).*", "$1");
+    if (has.hasPrefix() || text.startsWith(expected.strip())) {
       return Optional.empty();
     }
     return Optional.of(

@@ -2,15 +2,17 @@ package io.vecraft.inference.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Builds the network of a BERT model from its weights. It takes one text at a time: in 8 bits a
- * neighbour in a batch would change the vector. Its input is the sum of the embeddings of words and
- * types, which stay in their file, because they are most of a model and a text needs few of them.
+ * Builds the network of an {@link Encoder} from its weights. It takes one text at a time: in 8 bits
+ * a neighbour in a batch would change the vector. Its input is the sum of the embeddings of words
+ * and types, which stay in their file, because they are most of a model and a text needs few of
+ * them.
  *
  * <p>In 8 bits each output of a product has its own scale. So has each token in the last product of
  * a layer, whose inputs have outliers. A digest covers the {@link #RECIPE}; one that is released
@@ -20,6 +22,9 @@ final class BertGraph {
   static final String RECIPE = "bert 1";
   static final String INPUT = "inputs_embeds";
 
+  /** The second input of MPNet: what each head adds to its score of each pair of tokens. */
+  static final String DISTANCES = "attention_bias";
+
   /** With larger weights, the sums of 16 bits overflow on processors without VNNI. */
   private static final int WEIGHT_MAX = 63;
 
@@ -28,6 +33,7 @@ final class BertGraph {
 
   private final Safetensors weights;
   private final JsonNode config;
+  private final Encoder encoder;
   private final boolean isQuantized;
   private final OnnxWriter out;
   private final Map<String, Float> epsilon;
@@ -35,6 +41,7 @@ final class BertGraph {
   BertGraph(Safetensors weights, JsonNode config, Precision precision, OnnxWriter out) {
     this.weights = weights;
     this.config = config;
+    this.encoder = Encoder.of(config).orElseThrow();
     this.isQuantized = precision == Precision.INT8;
     this.out = out;
     this.epsilon = Map.of("epsilon", (float) config.path("layer_norm_eps").asDouble(1e-12));
@@ -42,7 +49,7 @@ final class BertGraph {
 
   /** The setting of {@code config.json} by which a model is another network. */
   static Optional<String> obstacle(JsonNode config) {
-    if (!config.path("model_type").asText().equals("bert")) {
+    if (Encoder.of(config).isEmpty()) {
       return Optional.of("the architecture " + config.path("model_type").asText("(none)"));
     }
     if (config.has("auto_map")) {
@@ -62,10 +69,15 @@ final class BertGraph {
     int width = config.path("hidden_size").asInt();
     out.input(INPUT, 1, -1, width);
     Safetensors.Tensor table = weights.tensor("embeddings.position_embeddings.weight");
+    int firstRow = encoder.firstPosition(config);
+    int rows = table.rows() - firstRow;
+    if (encoder == Encoder.MPNET) {
+      out.input(DISTANCES, 1, config.path("num_attention_heads").asInt(), -1, -1);
+    }
     String positions =
         out.node(
             "Slice",
-            out.constant(weights.read(table, 0, table.rows()), table.rows(), table.columns()),
+            out.constant(weights.read(table, firstRow, rows), rows, table.columns()),
             out.constant(OnnxWriter.INT64, new byte[Long.BYTES], 1),
             out.node("Shape", Map.of("start", 1, "end", 2), INPUT));
     String hidden = normalized(INPUT, positions, "embeddings.", "");
@@ -83,20 +95,25 @@ final class BertGraph {
           "logits",
           linear(out.node("Tanh", linear(first, "pooler.dense")), "classifier"),
           1,
-          weights.tensor("classifier.weight").rows());
+          tensor("classifier.weight").rows());
     } else {
       out.output("last_hidden_state", hidden, 1, -1, width);
     }
   }
 
   private String layer(String input, String name) throws IOException {
+    var inputs = new ArrayList<String>();
+    for (String part : List.of("query", "key", "value")) {
+      inputs.add(linear(input, name + "attention.self." + part));
+    }
+    if (encoder == Encoder.MPNET) {
+      inputs.addAll(List.of("", "", DISTANCES));
+    }
     String heads =
         out.node(
             OnnxWriter.RUNTIME + "MultiHeadAttention",
             Map.of("num_heads", config.path("num_attention_heads").asInt()),
-            linear(input, name + "attention.self.query"),
-            linear(input, name + "attention.self.key"),
-            linear(input, name + "attention.self.value"));
+            inputs.toArray(String[]::new));
     String attended =
         normalized(
             linear(heads, name + "attention.output.dense"), input, name + "attention.output.", "");
@@ -141,7 +158,7 @@ final class BertGraph {
   }
 
   private String product(String input, String name) throws IOException {
-    Safetensors.Tensor matrix = weights.tensor(name + ".weight");
+    Safetensors.Tensor matrix = tensor(name + ".weight");
     return out.node(
         "MatMul",
         input,
@@ -151,7 +168,7 @@ final class BertGraph {
   }
 
   private String quantized(String input, String name, String bias) throws IOException {
-    Safetensors.Tensor matrix = weights.tensor(name + ".weight");
+    Safetensors.Tensor matrix = tensor(name + ".weight");
     byte[] codes = new byte[matrix.rows() * matrix.columns()];
     float[] scales = new float[matrix.rows()];
     for (int first = 0; first < scales.length; first += BLOCK) {
@@ -193,7 +210,11 @@ final class BertGraph {
   }
 
   private String vector(String name) throws IOException {
-    float[] values = weights.read(weights.tensor(name), 0, 1);
+    float[] values = weights.read(tensor(name), 0, 1);
     return out.constant(values, values.length);
+  }
+
+  private Safetensors.Tensor tensor(String nameInBert) {
+    return weights.tensor(encoder.part(nameInBert));
   }
 }

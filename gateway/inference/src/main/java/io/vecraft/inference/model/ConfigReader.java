@@ -171,6 +171,20 @@ final class ConfigReader {
     }
     String file = folder + "/config.json";
     JsonNode config = Repository.read(files.required(List.of(file)));
+    pooling = Optional.of(poolingOf(config).orElse(Pooling.MODEL));
+    skipPrefix = !config.path("include_prompt").asBoolean(true);
+    normalize = false;
+    if (poolingOf(config).isEmpty()) {
+      leaveToGraph("the pooling mode %s in %s".formatted(mode(config), file));
+    }
+  }
+
+  /** By the settings of the module Pooling; empty for a mode that the server lacks. */
+  static Optional<Pooling> poolingOf(JsonNode config) {
+    return Optional.ofNullable(POOLINGS.get(mode(config)));
+  }
+
+  private static String mode(JsonNode config) {
     JsonNode named = config.path("pooling_mode");
     List<String> modes =
         named.isTextual() || named.isArray()
@@ -183,20 +197,14 @@ final class ConfigReader {
                 .filter(flag -> flag.getValue().asBoolean())
                 .map(flag -> flag.getKey().substring("pooling_mode_".length()))
                 .toList();
-    String mode = modes.isEmpty() ? "mean" : String.join(" and ", modes);
-    pooling = Optional.of(POOLINGS.getOrDefault(mode, Pooling.MODEL));
-    skipPrefix = !config.path("include_prompt").asBoolean(true);
-    normalize = false;
-    if (!POOLINGS.containsKey(mode)) {
-      leaveToGraph("the pooling mode %s in %s".formatted(mode, file));
-    }
+    return modes.isEmpty() ? "mean" : String.join(" and ", modes);
   }
 
   private void leaveToGraph(String setting) {
     leftToGraph = leftToGraph.or(() -> Optional.of(setting));
   }
 
-  private static boolean isFolder(String name) {
+  static boolean isFolder(String name) {
     return name.matches("[\\w-]+");
   }
 

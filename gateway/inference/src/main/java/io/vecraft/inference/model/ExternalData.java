@@ -21,6 +21,7 @@ final class ExternalData {
   private static final int DATA_LOCATION_TAG = 14 << 3 | WireFormat.WIRETYPE_VARINT;
   private static final int KEY_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final int VALUE_TAG = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  private static final int OPERATOR_TAG = 4 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final int EXTERNAL = 1;
 
   private enum Message {
@@ -49,17 +50,27 @@ final class ExternalData {
 
   private final CodedInputStream in;
   private final SortedSet<String> names = new TreeSet<>();
+  private boolean scalesByBatch;
 
   private ExternalData(InputStream file) {
     in = CodedInputStream.newInstance(file);
   }
 
   /** The paths of those files, relative to the folder of the graph. */
-  static SortedSet<String> of(Path graph) {
+  SortedSet<String> names() {
+    return names;
+  }
+
+  /** Whether the graph scales values by the largest of a batch, which changes each vector of it. */
+  boolean scalesByBatch() {
+    return scalesByBatch;
+  }
+
+  static ExternalData of(Path graph) {
     try (InputStream file = Files.newInputStream(graph)) {
       var reader = new ExternalData(file);
       reader.message(Message.MODEL, 0);
-      return reader.names;
+      return reader;
     } catch (IOException | InvalidPathException e) {
       throw new ModelException(graph + " is not an ONNX model that can run: " + e.getMessage());
     }
@@ -76,7 +87,10 @@ final class ExternalData {
     Map<Integer, Message> parts = kind.parts();
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       Message part = parts.get(WireFormat.getTagFieldNumber(tag));
-      if (part == null || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+      if (kind == Message.NODE && tag == OPERATOR_TAG) {
+        scalesByBatch |= in.readString().matches("DynamicQuantize.*|QAttention");
+      } else if (part == null
+          || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         in.skipField(tag);
       } else {
         int outer = in.pushLimit(in.readRawVarint32());

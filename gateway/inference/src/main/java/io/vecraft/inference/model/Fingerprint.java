@@ -49,7 +49,9 @@ record Fingerprint(String digest, String partialDigest, boolean lowerCase, List<
     Hasher whole = Hashing.sha256().newHasher().putBoolean(files.lowerCase());
     Hasher partial = Hashing.sha256().newHasher().putBoolean(files.lowerCase());
     if (files.isBuilt()) {
-      whole.putUnencodedChars(BertGraph.RECIPE + " " + files.precision().text());
+      String recipe = BertGraph.RECIPE + " " + files.precision().text();
+      whole.putUnencodedChars(recipe);
+      partial.putUnencodedChars(recipe);
     }
     boolean twoDigests = !files.furtherWeights().isEmpty();
     for (Path file : all) {

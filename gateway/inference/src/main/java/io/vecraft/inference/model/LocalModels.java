@@ -114,6 +114,29 @@ public final class LocalModels implements AutoCloseable {
     }
   }
 
+  /**
+   * Whether {@link #prepare} would download nothing.
+   *
+   * @throws VecraftException if no download can help
+   */
+  public static boolean isPresent(ModelSource source, Map<String, String> environment) {
+    try {
+      RuntimeLibraries.load();
+    } catch (ModelException e) {
+      throw error(source.name(), e);
+    }
+    try {
+      var unused =
+          ModelFiles.locate(source, new HubSettings(environment).offline(), (_, _, _) -> {});
+      return true;
+    } catch (ModelException e) {
+      if (source.folder().isPresent()) {
+        throw error(source.name(), e);
+      }
+      return false;
+    }
+  }
+
   private static <T> T cacheFirst(Function<Boolean, T> withNetwork) {
     try {
       return withNetwork.apply(false);

@@ -19,9 +19,10 @@ import java.util.stream.Stream;
  *
  * @param weights the ONNX file first, then those of {@link #USUAL_DATA} that exist; or {@code
  *     config.json} and the safetensors
- * @param furtherWeights the other files that the ONNX file names
+ * @param furtherWeights the other files that the ONNX file names, or those of a {@link DenseHead}
  * @param commit of Hugging Face
  * @param lowerCase whether the model's own files put texts in lower case; the digest covers it
+ * @param scalesByBatch whether the vector of a text would depend on the others of its batch
  */
 record ModelFiles(
     Path tokenizer,
@@ -30,6 +31,7 @@ record ModelFiles(
     Optional<String> commit,
     boolean lowerCase,
     Precision precision,
+    boolean scalesByBatch,
     Settings settings) {
 
   /** The folder in which a copy of a conversion has the settings of its original. */
@@ -122,21 +124,25 @@ record ModelFiles(
             .map(config -> Settings.of(config, files, Optional.empty()))
             .orElseGet(() -> original.settings(reader, lowerCase, converted));
 
+    List<Path> head =
+        BertGraph.obstacle(architecture).isEmpty() ? DenseHead.files(files) : List.of();
     Path graph = WeightsFile.find(files, architecture, source.precision());
     boolean isQuantized = source.precision() == Precision.INT8;
     if (graph.endsWith(Safetensors.FILE)) {
       return new ModelFiles(
           tokenizer,
           List.of(tokenizer.resolveSibling("config.json"), graph),
-          List.of(),
+          head,
           files.commit(),
           lowerCase,
           isQuantized ? Precision.INT8 : Precision.FLOAT32,
+          isQuantized,
           files.failure().map(cause -> settings.doubted(cause, false)).orElse(settings));
     }
     String folder = graph.resolveSibling("").equals(tokenizer.resolveSibling("")) ? "" : "onnx/";
     var further = new ArrayList<Path>();
-    for (String name : ExternalData.of(graph)) {
+    ExternalData content = ExternalData.of(graph);
+    for (String name : content.names()) {
       Path file = files.required(List.of(folder + name));
       if (isQuantized || !USUAL_DATA.contains(name)) {
         further.add(file);
@@ -153,6 +159,7 @@ record ModelFiles(
         files.commit(),
         lowerCase,
         isQuantized ? Precision.INT8 : Precision.AS_PUBLISHED,
+        isQuantized || content.scalesByBatch(),
         files.failure().map(cause -> settings.doubted(cause, false)).orElse(settings));
   }
 

@@ -50,7 +50,8 @@ public record ModelSource(
     return Optional.ofNullable(CHOSEN.get(purpose));
   }
 
-  ModelSource in(Precision other) {
+  /** The same model in another precision. */
+  public ModelSource in(Precision other) {
     return new ModelSource(name, folder, revision, other);
   }
 

@@ -7,10 +7,13 @@ import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtLoggingLevel;
 import ai.onnxruntime.OrtSession;
 import ai.onnxruntime.TensorInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.nio.LongBuffer;
 import java.nio.file.Files;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The network of a model in ONNX Runtime. A run uses the calling thread alone: batches in parallel
@@ -32,8 +36,10 @@ final class OnnxGraph implements AutoCloseable {
   private static final String POSITIONS = "position_ids";
   private static final String TYPES = "token_type_ids";
   private static final String LOGITS = "logits";
+  private static final String PAST = "past_key_values";
+  private static final String USES_PAST = "use_cache_branch";
   private static final int SMALL_WIDTH = 384;
-  private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, TYPES);
+  private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, TYPES, USES_PAST);
 
   private final OrtEnvironment environment =
       OrtEnvironment.getEnvironment(OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL, "vecraft");
@@ -43,23 +49,26 @@ final class OnnxGraph implements AutoCloseable {
   private final boolean scoresPairs;
 
   private final Optional<BertInputs> built;
+  private final Optional<DenseHead> head;
+
+  /** The inputs in which a decoder takes the state of earlier tokens. */
+  private final Map<String, TensorInfo> past = new HashMap<>();
 
   static OnnxGraph of(ModelFiles files) {
     if (!files.isBuilt()) {
-      return new OnnxGraph(files.weights().getFirst(), Optional.empty());
+      return new OnnxGraph(files.weights().getFirst(), Optional.empty(), Optional.empty());
     }
+    JsonNode config = Repository.read(files.weights().getFirst());
+    Optional<DenseHead> head =
+        Optional.of(files.furtherWeights()).filter(some -> !some.isEmpty()).map(DenseHead::new);
     var weights = new Safetensors(files.weights().getLast());
     try {
       Path file = Files.createTempFile("vecraft-model", ".onnx");
       try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
-        new BertGraph(
-                weights,
-                Repository.read(files.weights().getFirst()),
-                files.precision(),
-                new OnnxWriter(out))
-            .write();
+        new BertGraph(weights, config, files.precision(), new OnnxWriter(out)).write();
         out.flush();
-        return new OnnxGraph(file, Optional.of(new BertInputs(weights)));
+        return new OnnxGraph(
+            file, Optional.of(new BertInputs(weights, Encoder.of(config).orElseThrow())), head);
       } finally {
         Files.delete(file);
       }
@@ -69,7 +78,8 @@ final class OnnxGraph implements AutoCloseable {
     }
   }
 
-  private OnnxGraph(Path file, Optional<BertInputs> built) {
+  private OnnxGraph(Path file, Optional<BertInputs> built, Optional<DenseHead> head) {
+    this.head = head;
     this.built = built;
     try (var options = new OrtSession.SessionOptions()) {
       options.setIntraOpNumThreads(1);
@@ -83,13 +93,22 @@ final class OnnxGraph implements AutoCloseable {
               .map(NodeInfo::getName)
               .filter(name -> !name.equals(LOGITS))
               .findFirst();
+      session
+          .getInputInfo()
+          .forEach((name, input) -> {
+            if (name.startsWith(PAST)
+                && input.getInfo() instanceof TensorInfo t
+                && t.getShape().length == 4) {
+              past.put(name, t);
+            }
+          });
       NodeInfo logits = session.getOutputInfo().get(LOGITS);
       scoresPairs =
           logits != null && logits.getInfo() instanceof TensorInfo t && t.getShape().length <= 2;
     } catch (OrtException e) {
       throw new ModelException(file + " is not an ONNX model that can run: " + e.getMessage());
     }
-    Set<String> inputs = session.getInputNames();
+    Set<String> inputs = Sets.difference(session.getInputNames(), past.keySet());
     outputs = session.getOutputNames();
     if ((built.isEmpty() && (!INPUTS.containsAll(inputs) || !inputs.containsAll(Set.of(IDS, MASK))))
         || !(supports(Pooling.MEAN) || supports(Pooling.MODEL) || scoresPairs)) {
@@ -101,7 +120,9 @@ final class OnnxGraph implements AutoCloseable {
   }
 
   boolean supports(Pooling pooling) {
-    return pooling == Pooling.MODEL ? outputs.contains(SENTENCES) : tokenOutput.isPresent();
+    return pooling == Pooling.MODEL
+        ? outputs.contains(SENTENCES) || head.isPresent()
+        : tokenOutput.isPresent();
   }
 
   /**
@@ -110,6 +131,11 @@ final class OnnxGraph implements AutoCloseable {
    * @param skipped how many of the first tokens the mean and the maximum leave out
    */
   float[][] run(List<long[]> texts, Pooling pooling, int skipped) {
+    if (pooling == Pooling.MODEL && head.isPresent()) {
+      return Stream.of(run(texts, head.get().pooling(), skipped))
+          .map(head.get()::apply)
+          .toArray(float[][]::new);
+    }
     int width = Math.max(1, texts.stream().mapToInt(ids -> ids.length).max().orElse(0));
     String output = pooling == Pooling.MODEL ? SENTENCES : tokenOutput.orElseThrow();
     Map<String, OnnxTensor> inputs = new HashMap<>();
@@ -170,13 +196,36 @@ final class OnnxGraph implements AutoCloseable {
               environment,
               built.get().of(input(IDS, texts, width), types, arena),
               new long[] {1, width, built.get().width()}));
+      if (built.get().heads() > 0) {
+        long[] shape = {1, built.get().heads(), width, width};
+        inputs.put(
+            BertGraph.DISTANCES,
+            OnnxTensor.createTensor(environment, built.get().distances(width, arena), shape));
+      }
       return;
     }
     for (String name : session.getInputNames()) {
-      LongBuffer values = LongBuffer.wrap(name.equals(TYPES) ? types : input(name, texts, width));
-      inputs.put(
-          name, OnnxTensor.createTensor(environment, values, new long[] {texts.size(), width}));
+      inputs.put(name, tensor(name, texts, width, types));
     }
+  }
+
+  private OnnxTensor tensor(String name, List<long[]> texts, int width, long[] types)
+      throws OrtException {
+    TensorInfo state = past.get(name);
+    if (state != null) {
+      long[] shape = {texts.size(), state.getShape()[1], 0, state.getShape()[3]};
+      return OnnxTensor.createTensor(environment, ByteBuffer.allocateDirect(0), shape, state.type);
+    }
+    if (name.equals(USES_PAST)) {
+      return OnnxTensor.createTensor(environment, new boolean[] {false});
+    }
+    LongBuffer values = LongBuffer.wrap(name.equals(TYPES) ? types : input(name, texts, width));
+    return OnnxTensor.createTensor(environment, values, new long[] {texts.size(), width});
+  }
+
+  /** A decoder takes none either, because its exports differ in the padding that they expect. */
+  boolean takesBatches() {
+    return built.isEmpty() && past.isEmpty();
   }
 
   /** Whether it is known to embed a question in a few milliseconds. */

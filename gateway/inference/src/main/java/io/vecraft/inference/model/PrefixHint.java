@@ -8,13 +8,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The prefixes that a model probably needs. They are advised and not applied, because the caller
- * may add them to the texts.
+ * The prefixes that a model probably needs. The server only advises them, because the caller may
+ * add them to the texts.
  *
  * @param document empty if documents need none
  */
 public record PrefixHint(String query, String document) {
   private static final PrefixHint E5 = new PrefixHint("query: ", "passage: ");
+  private static final PrefixHint E5_INSTRUCT =
+      new PrefixHint(
+          "Instruct: Given a web search query, retrieve relevant passages that answer the query\nQuery: ",
+          "");
   private static final PrefixHint NOMIC = new PrefixHint("search_query: ", "search_document: ");
   private static final PrefixHint BGE =
       new PrefixHint("Represent this sentence for searching relevant passages: ", "");
@@ -23,8 +27,14 @@ public record PrefixHint(String query, String document) {
   private static final List<Map.Entry<Pattern, PrefixHint>> FAMILIES =
       List.of(
           Map.entry(Pattern.compile("(?i)(^|[^a-z0-9])e5[-_](small|base|large)(?!.*instruct)"), E5),
+          Map.entry(Pattern.compile("(?i)(^|[^a-z0-9])e5[-_].*instruct"), E5_INSTRUCT),
           Map.entry(Pattern.compile("(?i)nomic-embed-text|modernbert-embed"), NOMIC),
           Map.entry(Pattern.compile("(?i)bge-(small|base|large)-en(?!-v1\\.5)"), BGE));
+
+  /** Those of a known family, by a model's name or folder. */
+  public static Optional<PrefixHint> ofName(String model) {
+    return ofFamily(List.of(model), "");
+  }
 
   /** By the names of a model and of its original, or by the examples of its model card. */
   static Optional<PrefixHint> ofFamily(List<String> names, String card) {

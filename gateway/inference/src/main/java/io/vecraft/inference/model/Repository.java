@@ -58,9 +58,13 @@ interface Repository {
           .findFirst()
           .orElseThrow(() ->
               new ModelException(
-                  Files.isDirectory(root)
-                      ? "the folder " + root + " has no " + String.join(" or ", paths)
-                      : "the folder " + root + " does not exist"));
+                  Files.isDirectory(root.resolve("snapshots"))
+                      ? "the folder "
+                          + root
+                          + " is a part of Hugging Face's cache: name a folder within its folder snapshots"
+                      : Files.isDirectory(root)
+                          ? "the folder " + root + " has no " + String.join(" or ", paths)
+                          : "the folder " + root + " does not exist"));
     }
 
     @Override

@@ -62,7 +62,7 @@ final class Safetensors implements AutoCloseable {
       String name =
           entry
               .getKey()
-              .replaceFirst("^bert[.]", "")
+              .replaceFirst("^(bert|roberta|mpnet)[.]", "")
               .replace(".gamma", ".weight")
               .replace(".beta", ".bias");
       tensors.put(

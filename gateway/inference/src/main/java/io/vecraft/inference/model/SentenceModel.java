@@ -80,6 +80,11 @@ public final class SentenceModel {
     return files.precision();
   }
 
+  /** Whether the server has built its network from safetensors. */
+  public boolean isBuilt() {
+    return files.isBuilt();
+  }
+
   /** Identifies the weights and the tokenizer. */
   public String digest() {
     return fingerprint.digest();
@@ -278,7 +283,7 @@ public final class SentenceModel {
     for (int from = 0; from < order.size(); ) {
       int width = Math.max(1, tokens[order.get(from)].ids().length);
       int most =
-          files.precision() == Precision.AS_PUBLISHED
+          graph.takesBatches() && !files.scalesByBatch()
               ? Math.min(order.size(), from + BATCH_TOKENS / width)
               : from;
       int to = from + 1;

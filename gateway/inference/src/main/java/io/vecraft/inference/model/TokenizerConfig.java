@@ -68,8 +68,11 @@ record TokenizerConfig(JsonNode steps, ObjectNode config) {
 
   /** The longest input that the model of that {@code config.json} can take. */
   int tokensMax(JsonNode architecture) {
-    return Stream.of(architecture.path("max_position_embeddings"), config.path("model_max_length"))
-        .flatMap(value -> length(value).stream())
+    int unused = Encoder.of(architecture).map(one -> one.firstPosition(architecture)).orElse(0);
+    return Stream.of(
+            length(architecture.path("max_position_embeddings")).map(rows -> rows - unused),
+            length(config.path("model_max_length")))
+        .flatMap(Optional::stream)
         .min(Integer::compare)
         .orElse(TOKENS_DEFAULT);
   }
