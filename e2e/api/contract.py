@@ -34,6 +34,14 @@ def _half(*parts: object) -> bool:
 
 
 @schemathesis.hook
+def before_load_schema(context: schemathesis.HookContext, raw_schema: dict[str, Any]) -> None:
+    """The same rules without their condition, with which a query takes minutes to draw."""
+    for schema in raw_schema["components"]["schemas"].values():
+        if schema.pop("if", None):
+            schema.update(schema.pop("then"))
+
+
+@schemathesis.hook
 def map_path_parameters(
     context: schemathesis.HookContext, path_parameters: dict[str, Any] | None
 ) -> dict[str, Any] | None:

@@ -218,7 +218,7 @@ def test_a_short_query_takes_the_direct_path_and_is_measured(
 
 def test_small_numbers_fit_javascript_and_keep_their_order(program) -> None:
     port = free_port()
-    program.serve("--data", "data", "--qdrant-ports", port, "--qdrant-small-numbers")
+    program.serve("--data", "data", "--qdrant-port", port, "--qdrant-small-numbers")
     with httpx.Client(base_url=f"http://127.0.0.1:{port}", trust_env=False) as http:
         result(http.put(COLLECTION, json={"vectors": {"size": 1, "distance": "Dot"}}))
         operations = [

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import json
 import re
 import shlex
@@ -122,9 +123,71 @@ def test_an_agent_gets_a_folder_that_is_followed_and_never_written(program, tmp_
             await found(client, "parking", "new.txt")
             if model:
                 await found(client, "car garage", "new.txt")
+            notes.rename(tmp_path / "unmounted")
+            notes.mkdir()
+            assert "heat.md" in await noted(client, "The folder is empty now")
+            (tmp_path / "unmounted").rename(notes)
 
     asyncio.run(asyncio.wait_for(ask(), TIMEOUT_S))
     assert {file.name for file in notes.iterdir()} == {"heat.md", "new.txt"}
+
+
+async def noted(client, words):
+    """The hits of the first search that has these words in a note, or no note for no words."""
+    while True:
+        answer = await client.call_tool("search", {"collection": "files", "text": "boiler"})
+        hits, *notes = (part.text for part in answer.content)
+        if words in "".join(notes) if words else not notes:
+            return hits
+        await asyncio.sleep(0.2)
+
+
+def test_an_agent_searches_words_until_its_model_is_downloaded(program, tmp_path):
+    notes, model = tmp_path / "notes", HOME / "gateway/package/python/tests/models/xlm-roberta"
+    notes.mkdir()
+    (notes / "heat.txt").write_bytes("boiler котёл".encode("cp1251"))
+    (notes / "draft.txt").write_text("boiler")
+    is_online = threading.Event()
+
+    class Hub(BaseHTTPRequestHandler):
+        def do_GET(self):
+            file = model / self.path.partition("/resolve/")[2].partition("/")[2]
+            data = file.read_bytes() if file.is_file() else b""
+            is_online.wait()
+            self.send_response(200 if data else 404)
+            self.send_header("X-Repo-Commit", "a" * 40)
+            self.send_header("ETag", f'"{hashlib.sha256(data).hexdigest()}"')
+            self.send_header("Content-Length", str(len(data)))
+            self.end_headers()
+            self.wfile.write(data * (self.command == "GET"))
+
+        def do_HEAD(self):
+            self.do_GET()
+
+    async def ask(command):
+        async with Client(command, mode="legacy") as client:
+            hits = await noted(client, "only words are searched")
+            assert "котёл" in hits and "draft" not in hits
+            is_online.set()
+            assert "heat.txt" in await noted(client, "")
+            described = await call(client, "describe_collection", collection="files")
+            assert described["embedding"]["query_prefix"] == "query: "
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Hub) as hub:
+        threading.Thread(target=hub.serve_forever, daemon=True).start()
+        variables = {"XDG_CACHE_HOME": str(tmp_path / "cache"), "HF_HOME": str(tmp_path / "hub")}
+        variables["HF_ENDPOINT"] = f"http://127.0.0.1:{hub.server_port}"
+        options = ["--embedding=maker/e5-small", "--exclude=draft.*", "--encoding=cp1251"]
+        command = StdioServerParameters(
+            command=str(LAUNCHER),
+            args=["mcp", "--files", str(notes), *options],
+            env=program.environment(PYTHON | variables),
+        )
+        try:
+            asyncio.run(asyncio.wait_for(ask(command), TIMEOUT_S))
+        finally:
+            is_online.set()
+            hub.shutdown()
 
 
 @pytest.mark.last_tier
@@ -239,6 +302,37 @@ def test_words_come_first_and_vectors_follow_after_a_kill(program, tmp_path, ser
         assert docs.search_passages(text, score_threshold=0.99)[0].id == "book/heat.txt"
         [copy], [original] = db.import_file(tmp_path / "copy.jsonl").scroll(), docs.scroll()
         assert (copy.metadata, copy.passages) == (original.metadata, original.passages)
+
+
+def test_a_watch_stores_the_words_of_an_edit_while_vectors_wait(program, tmp_path, service):
+    url, embedded = service
+    (book := tmp_path / "book").mkdir()
+    (book / "a.txt").write_text("first")
+    server = program.serve("--data", "data", "--embedding-url", url)
+    command = [LAUNCHER, "sync", book, "--collection=docs", f"--endpoint={server.endpoint}"]
+    with vecraft.connect(server.endpoint) as db:
+        model = {"provider": "openai", "url": url, "model": "mock", "dimension": 4}
+        docs = db.create_collection("docs", embedding=model, passages=True)
+        embedded.append(OUTAGE)
+        with subprocess.Popen([*command, "--watch"], env=program.environment(PYTHON)) as watch:
+            try:
+                until(docs.count)
+                (book / "a.txt").write_text("second")
+                until(lambda: docs.search("second", mode="text"))
+            finally:
+                watch.kill()
+
+
+def test_a_script_that_only_searches_finishes_the_vectors(tmp_path):
+    (book := tmp_path / "book").mkdir()
+    (book / "a.txt").write_text("".join(f"Meeting {n} took no decision. " for n in range(8_000)))
+    with pytest.raises(KeyboardInterrupt), vecraft.connect(tmp_path / "data") as db:
+        db.create_collection("docs", embedding="english").sync(book, wait=False)
+        raise KeyboardInterrupt
+    with vecraft.connect(tmp_path / "data") as db, pytest.warns(match="waits for its vectors"):
+        db.collection("docs").search_passages("decision")
+    with vecraft.connect(tmp_path / "data") as db:
+        assert db.collection("docs").count(filters={"$has_vector": True}) == 1
 
 
 def test_a_failing_model_takes_no_record_out_of_the_searches(program, tmp_path, service):

@@ -21,6 +21,7 @@ MODELS = (
     "sentence-transformers/all-MiniLM-L6-v2",
     "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2",
     "intfloat/e5-small-v2",
+    "sentence-transformers/all-mpnet-base-v2",
 )
 RERANKER = "cross-encoder/ms-marco-MiniLM-L6-v2"
 

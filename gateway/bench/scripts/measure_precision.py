@@ -1,6 +1,6 @@
 """Compares a model in 8 bits and in floats on labelled sets in the form of BEIR.
 
-It also counts the questions that a threshold lets through: a set's own, and those of the set
+It also counts the questions that a cut-off lets through: a set's own, and those of the set
 before it, which should be about another subject.
 """
 
@@ -56,8 +56,10 @@ def ndcg(docs: vecraft.Collection, folder: Path, mode: Any) -> float:
 
 def answered(docs: vecraft.Collection, folder: Path) -> dict[str, Any]:
     asked = questions(folder)[:THRESHOLD_QUESTIONS]
-    best = [docs.search_passages(text, 1, mode="vector")[0].score or 0 for text, _ in asked]
-    shares = {str(least): round(100 * mean(s >= least for s in best)) for least in THRESHOLDS}
+    shares = {}
+    for least in THRESHOLDS:
+        found = (docs.search_passages(text, 1, passage_cutoff=least) for text, _ in asked)
+        shares[str(least)] = round(100 * mean(map(bool, found)))
     return {"questions": folder.name, **shares}
 
 

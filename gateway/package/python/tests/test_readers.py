@@ -3,6 +3,7 @@
 import io
 import json
 import struct
+import zipfile
 from datetime import date
 from email.message import EmailMessage
 
@@ -21,7 +22,7 @@ from test_sync import packed, pdf, word
 
 from vecraft._sync.readers import read
 from vecraft._sync.readers.document import Content
-from vecraft._sync.readers.typesetting import BREAK, placed, typed
+from vecraft._sync.readers.typesetting import BREAK, placed, typed, unbroken
 
 
 def document(name, content):
@@ -93,6 +94,7 @@ def outlook_message(subject, body):
     return compound_file(streams | {"__properties_version1.0": bytes(32) + listed})
 
 
+MAIL = "Subject: Hi\nContent-Transfer-Encoding: base64\n\ncGx1bWJlcg==\n"
 CASES = {
     "old.xls": (old_workbook(89.0), "## S | 89 |"),
     "outlook.msg": (outlook_message("Café", "The plumber\r\ncomes"), "# Café The plumber comes"),
@@ -105,6 +107,31 @@ CASES = {
         "From a\nSubject: One\n\n>From here\n\nFrom b\nSubject: Two\n\nBye",
         "# One From here # Two Bye",
     ),
+    "cur/1700000000.host:2,S": (MAIL, "# Hi plumber"),
+    "1.emlx": (f"{len(MAIL)}\n{MAIL}<?xml?><plist/>", "# Hi plumber"),
+    "smime.p7m": (
+        'Content-Type: multipart/signed; boundary="b"\n\n--b\n\nSigned\n--b\n'
+        "Content-Type: application/pkcs7-signature\n\nQUJD\n--b--",
+        "Signed",
+    ),
+    "page.doc": ("MIME-Version: 1.0\nSubject: A\nContent-Type: text/html\n\n<p>Fee", "# A Fee"),
+    "no mail.yaml": ("Subject: a\nFrom: b\nOther: c\n", "Subject: a From: b Other: c"),
+    "notes.enex": (
+        "<e><note><title>A</title><content><![CDATA[<en-note>Milk<en-media/></en-note>]]></content>"
+        "<resource><data>QUJD</data><mime>image/png</mime></resource></note></e>",
+        "# A Milk",
+    ),
+    "day.ics": (
+        b"SUMMARY:plum\r\n ber\\, caf\xc3\r\n \xa9\r\nEND:X",
+        "SUMMARY:plumber, café END:X",
+    ),
+    "changes.rtf": (r"{\rtf1 {\deleted 500}{\revised 700}{\v  secret}\v no\v0  due}", "700 due"),
+    "header.rtf": (r"{\rtf1 {\header Acme Ltd}Fee}", "Fee Acme Ltd"),
+    "amount.rtf": (r"{\rtf1 750{\*\footnote See 4} euros{\pict\bin2 }{}.}", "750 euros. See 4"),
+    "numbers.json": ('[1,2.5,"3,4"]', '[1, 2.5,"3,4"]'),
+    "decimals.csv": ('a;b\n3,5;4\n"1;2";x', 'a;b 3,5; 4 "1;2";x'),
+    "old.html": ("<font>a " * 700, " ".join("a" * 700)),
+    "closed.xhtml": ("<p hidden=''/>a<b style='display:none'/> <![CDATA[<c>]]>", "a <c>"),
     "picture.md": ("![a](data:image/png;base64,QUJD)", "![a](data:image/png;base64,)"),
     "escapes.json": (r'["caf\u00e9\nbar"]', '["café bar"]'),
     "escapes.xml": ("<a>caf&#233;</a>", "<a>café</a>"),
@@ -217,6 +244,57 @@ def test_numbers_of_a_workbook_are_as_they_are_shown():
     found = document("a.xlsx", book)
     assert found.text == "## Costs\n\n| 15% | 00123 | -1,234.50 € | 89 | 0.3 | 2026-03-01 |"
     assert "no stored result" in found.warnings[0]
+
+
+@pytest.mark.parametrize(
+    ("value", "pattern", "shown"),
+    [
+        (-250, '0" Dr";0" Cr"', "250 Cr"),
+        (-250, "0;(0)", "(250)"),
+        (-250, "0;[Red]0", "-250"),
+        (-250, "0.0;-0.0", "-250.0"),
+        (21341234, "00000-0000", "02134-1234"),
+        (5551234567, "(000) 000-0000", "(555) 123-4567"),
+        (1234.5, "0.00E+00", "1234.5"),
+        (1.5, "[h]:mm", "36:00"),
+        (0.0625, "[mm]:ss", "90:00"),
+    ],
+)
+def test_each_section_and_group_of_a_number_format_counts(value, pattern, shown):
+    book = openpyxl.Workbook()
+    book.active.cell(1, 1, value).number_format = pattern
+    assert document("a.xlsx", book).text == f"## Sheet\n\n| {shown} |"
+
+
+def test_a_strict_workbook_is_read():
+    book = openpyxl.Workbook()
+    book.active.append(["Ducks", 76])
+    book.save(file := io.BytesIO())
+    usual = "schemas.openxmlformats.org/spreadsheetml/2006"
+    strict = "purl.oclc.org/ooxml/spreadsheetml"
+    with zipfile.ZipFile(file) as parts:
+        changed = {one: parts.read(one).decode().replace(usual, strict) for one in parts.namelist()}
+    assert document("a.xlsx", packed(changed)).text == "## Sheet\n\n| Ducks | 76 |"
+
+
+@pytest.mark.parametrize(
+    ("text", "page"),
+    [
+        ("Příliš žluťoučký kůň; Dvořák", "cp1250"),
+        ("Zażółć gęślą jaźń", "cp1250"),
+        ("Şoför çağr\u0131", "cp1254"),
+        ("Crème brûlée, Größe, año: 5 € per m²", "cp1252"),
+    ],
+)
+def test_the_letters_decide_the_code_page(text, page):
+    assert document("a.txt", text.encode(page)).text == text
+    assert not read(Content("a.txt", text.encode(page), page)).warnings
+    assert "another encoding" in read(Content("a.txt", text.encode(page), "cp1251")).warnings[0]
+
+
+def test_a_glyph_without_a_letter_is_no_hyphen():
+    assert placed(f"di{BREAK}cult", lambda at: (at, 0, at + 1, 1)) == "di\ufffdcult"
+    assert unbroken(f"mentorship{BREAK}in a mentorship") == "mentorship-in a mentorship"
 
 
 def test_accents_forms_and_stamped_scans():

@@ -22,7 +22,7 @@ from vecraft_client import ConflictError, InvalidArgumentError, VecraftWarning
 
 import vecraft
 from vecraft._sync.file import File
-from vecraft._sync.run import Folder, Run
+from vecraft._sync.run import Folder, Removals, Run
 
 pytestmark = pytest.mark.filterwarnings("error::vecraft_client.VecraftWarning")
 
@@ -102,7 +102,7 @@ def test_each_format_is_found_with_its_place(docs: vecraft.Collection, book: Pat
     assert best.line > 1 and lines[best.line - 1] == best.text.splitlines()[0]
     stored = texts(docs)
     assert stored["travel.docx"].startswith("# Travel\n\nBook by_train & <early>.\n\n| Hotels |")
-    assert stored["food.html"] == "Soup & bread" + "\n\nmore" * 2_000
+    assert stored["food.html"] == "Soup & bread" + "\n\nmore" * 2_000 + "\n\n# Navigation\n\nHome"
     assert docs.get("book/food.html").metadata["title"] == "Canteen"
 
 
@@ -133,7 +133,13 @@ def test_an_interrupted_run_is_continued(
 ) -> None:
     write(book, {f"{n}.txt": f"note {n}" for n in range(300)})
     next(
-        Run(db.client, docs.name, Folder(book, None, (), None), dry_run=False, force=False).steps()
+        Run(
+            db.client,
+            docs.name,
+            Folder(book, None, (), None),
+            dry_run=False,
+            removals=Removals.FAIL,
+        ).steps()
     )
     assert 0 < (done := docs.count()) < 300
     assert len(docs.sync(book).added) == 300 - done
@@ -154,12 +160,13 @@ def test_a_file_that_cannot_be_indexed_is_named_and_keeps_its_record(
         "binary.py": (bytes(range(256)), "not text"),
         "russian.txt": ("Привет, мир".encode("cp1251"), "name its encoding"),
         "lines.txt": ("a\n" * 900_000, "400,000 lines"),
-        "deep.html": ("<span>" * 2_000, "nested too deeply"),
+        "deep.ipynb": ("[" * 200_000, "nested too deeply"),
         "packed.docx": (packed({"word/document.xml": " " * (129 << 20)}), "its unpacked XML"),
         "nested.eml": ("Content-Type: message/rfc822\n\n" * 10 + "a", "the limit is 8"),
         "huge.txt": ("a" * (17 << 20), "the limit is 16,777,216"),
     }
     good = {".pdf": pdf("good"), ".docx": word()}
+    good[".ipynb"] = '{"cells": [{"cell_type": "markdown", "source": "good"}]}'
     docs.sync(write(book, {name: good.get(Path(name).suffix, "good") for name in cases}))
     before = texts(docs)
     cases["slides.ppt"] = (b"PK", "not supported")
@@ -180,7 +187,9 @@ def test_encodings_and_line_ends_give_the_same_text(docs: vecraft.Collection, bo
         docs.sync(write(book, {"windows.md": MENU.encode("cp1252")}))
     assert set(texts(docs).values()) == {MENU}
     page = "<meta charset=koi8-r>Привет".encode("koi8-r")
-    docs.sync(write(book, {"ru.txt": "Привет".encode("cp1251"), "ru.htm": page}), encoding="cp1251")
+    write(book, {"ru.txt": "Привет".encode("cp1251"), "ru.htm": page})
+    with pytest.warns(VecraftWarning, match="windows.md: .* seems to have another encoding"):
+        docs.sync(book, encoding="cp1251")
     assert [texts(docs)[n] for n in ("ru.txt", "ru.htm", "utf-8.md")] == ["Привет", "Привет", MENU]
 
 

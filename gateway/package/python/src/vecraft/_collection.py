@@ -231,15 +231,16 @@ class Collection:
             readers: by suffix, a function from a path to its text, or a command with ``{}``.
             encoding: of the text files that are not Unicode.
             dry_run: reads the files and reports, but writes nothing.
-            force: allows deleting more than half of the source, if that is over ten records.
+            force: allows deleting all of the source, or more than half if that is over ten records.
             wait: False returns once the words can be searched; the server then embeds the texts.
             progress: whether to show it; by default in terminals and notebooks.
         """
         _sync.require_extra()
-        from ._sync.run import Folder, Run
+        from ._sync.run import Folder, Removals, Run
 
         files = Folder(folder, source, exclude, encoding, include, readers)
-        run = Run(self._client, self.name, files, dry_run=dry_run, force=force)
+        removals = Removals.FORCE if force else Removals.FAIL
+        run = Run(self._client, self.name, files, dry_run=dry_run, removals=removals)
         if self._folder and not wait and not dry_run:
             _pending.owe(self._database, self.name)
         return run.finish(progress, wait)
@@ -365,6 +366,9 @@ class Collection:
         found: Any = self._client.vector_search(
             vector, text=text, k=k, collection=self.name, **options
         )
+        # An interrupted script has left them, and the folder's server stops with this one.
+        if self._folder and any(one.code == "vectors_pending" for one in found.warnings):
+            _pending.owe(self._database, self.name)
         return Hits.of(found) if isinstance(found, SearchResponse) else HitLists.of(found)
 
     @lists(SearchOptions)
@@ -373,7 +377,8 @@ class Collection:
     ) -> list[RecordPassage]:
         """The ``k`` best passages of all records, as a prompt needs them.
 
-        ``score_threshold`` leaves out those with a lower ``score``, so none may remain.
+        ``passage_cutoff`` leaves out those with a lower ``score`` that lack a word of the
+        question, so none may remain.
         ``passages=2`` takes at most two of each record.
         """
         if not isinstance(question, str):

@@ -84,7 +84,7 @@ def finish(client: VecraftClient) -> None:
                 warn(f"{left:,} records of {collection} cannot be embedded; info() has the cause")
         except VecraftError as error:
             if error.code != "collection_not_found":
-                warn(f"the next script continues to embed {collection}: {error.message}")
+                warn(f"the next search or sync continues to embed {collection}: {error.message}")
 
 
 def _finish_all() -> None:
@@ -92,4 +92,4 @@ def _finish_all() -> None:
         for _, client in [] if hasattr(sys, "last_value") else list(_owed):
             finish(client)
     except KeyboardInterrupt:
-        warn("the next script continues to embed the texts")
+        warn("the next search or sync continues to embed the texts")

@@ -21,7 +21,7 @@ from vecraft_client._show import line
 from vecraft_client._sync import Operations
 from vecraft_client.errors import InvalidValueError
 
-from .run import Folder, Run
+from .run import Folder, Removals, Run
 
 _POLL_SECONDS = 1.0
 _RETRY_SECONDS = 10.0
@@ -42,11 +42,13 @@ def _client(given: dict[str, Any]) -> Operations:
     return client.tenant(given["tenant"]) if given["tenant"] else client
 
 
-def _once(client: Operations, folder: Folder, given: dict[str, Any], told: set[str]) -> int:
+def _once(
+    client: Operations, folder: Folder, given: dict[str, Any], removals: Removals, told: set[str]
+) -> int:
     """``told`` has the problems of the last run, which are not repeated."""
-    run = Run(client, given["collection"], folder, dry_run=given["dry_run"], force=given["force"])
-    # An agent sees in each answer how many vectors are missing, and must get the next edit at once.
-    waits = not given.get("mirror")
+    run = Run(client, given["collection"], folder, dry_run=given["dry_run"], removals=removals)
+    # The words of the next edit must not wait for the vectors of this one.
+    waits = not given["watch"]
     for done, (path, outcome) in enumerate(run.steps(waits), 1):
         if outcome:
             _note(f"[{done:,}/{len(run.pending):,}] {outcome} {path}")
@@ -66,14 +68,31 @@ def _once(client: Operations, folder: Folder, given: dict[str, Any], told: set[s
     told.clear()
     told.update(problems)
     summary = f"Dry run, nothing is written: {result}" if given["dry_run"] else str(result)
-    print(json.dumps(vars(result)) if given["json"] else summary, flush=True)
+    # An agent does not see the log.
+    report = vars(result) | ({"failed": run.unread | result.failed} if given.get("mirror") else {})
+    print(json.dumps(report) if given["json"] else summary, flush=True)
     return 1 if result.failed else 0
 
 
-def _watch(folder: Folder, synced: object, sync: Callable[[], object]) -> None:
+def _is_embedding(client: Operations, collection: str, noted: list[str]) -> bool:
+    """Also notes what has become of the waiting texts, unless ``noted`` has that already."""
+    state = client.get_collection(collection).vectors_pending or {}
+    if state.get("error"):
+        now = f"warning: some texts are found only by their words: {state['error']}"
+    else:
+        now = "All words can be searched; the texts are being embedded." if state else ""
+    if [now] != noted:
+        _note(now or "All texts are embedded.")
+    noted[:] = [now]
+    return bool(state)
+
+
+def _watch(
+    folder: Folder, synced: object, sync: Callable[[], object], report: Callable[[], bool]
+) -> None:
     """It polls, because network and container mounts send no notifications."""
     _note(f"Watching {folder.path}; Ctrl-C ends it.")
-    pause = _POLL_SECONDS
+    pause, is_embedding = _POLL_SECONDS, True
     while True:
         time.sleep(pause)
         try:
@@ -84,7 +103,9 @@ def _watch(folder: Folder, synced: object, sync: Callable[[], object]) -> None:
             if state != synced:
                 synced = None
                 sync()
-                synced = state
+                synced, is_embedding = state, True
+            else:
+                is_embedding = is_embedding and report()
         except VecraftError as error:
             _note(f"error: {error.message}; trying again in {_RETRY_SECONDS:.0f} s")
             pause = _RETRY_SECONDS
@@ -102,13 +123,19 @@ def _run(given: dict[str, Any]) -> int:
     client = _client(given)
     state = folder.listing().state if given["watch"] else None
     told: set[str] = set()
-    status = _once(client, folder, given, told)
+    noted: list[str] = [""]
+    first = Removals.FORCE if given["force"] else Removals.FAIL
+    # Force is meant for what the user has seen, not for a mount that is lost later.
+    later = Removals.WAIT
+    if given.get("mirror"):
+        first = later = Removals.FOLLOW
+    status = _once(client, folder, given, first, told)
     if given["watch"]:
-        # Force is meant for what the user has seen, not for a mount that is lost later.
         _watch(
             folder,
             state,
-            lambda: _once(client, folder, given | {"force": given.get("mirror", False)}, told),
+            lambda: _once(client, folder, given, later, told),
+            lambda: not given["dry_run"] and _is_embedding(client, given["collection"], noted),
         )
     return status
 

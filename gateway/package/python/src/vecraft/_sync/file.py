@@ -7,12 +7,14 @@ import re
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
 from . import readers
 from .listing import name_of
 from .own_reader import OwnReader
 from .readers.decoding import HEAD_BYTES
 from .readers.document import TEXT_BYTES_MAX, Content, Document, limit
+from .readers.formats import PLAIN, Format, format_of, suffix_of
 from .worker import Worker
 
 FILE_BYTES_MAX = 256 << 20
@@ -21,31 +23,44 @@ _SECONDS_PER_MIB = 30
 _SECONDS_MAX = 600
 
 
+class Identity(NamedTuple):
+    """What decides whether the records of a file are current."""
+
+    digest: str
+    reader: str
+    is_empty: bool
+
+
 class File:
     """Its bytes are read once. A ValueError says why it has no text."""
 
     def __init__(self, path: Path, encoding: str | None, own: Mapping[str, OwnReader]) -> None:
         name = name_of(path)
         self._path = path
-        self._own = own.get(readers.suffix_of(name))
+        self._own = own.get(suffix_of(name))
         with path.open("rb") as file:
             form = (
-                readers.Format(self._own.name)
+                Format(self._own.name)
                 if self._own
-                else readers.format_of(name, file.read(HEAD_BYTES), encoding)
+                else format_of(name, file.read(HEAD_BYTES), encoding)
             )
-            self._is_plain = form == readers.PLAIN
+            self._is_plain = form == PLAIN or form.function == "csv_text"
+            self.is_document = form.is_binary
             status = path.stat()
             limit("it", status.st_size, TEXT_BYTES_MAX if self._is_plain else FILE_BYTES_MAX)
             file.seek(0)
             self._content = Content(name, file.read(), encoding)
         self.modified = status.st_mtime
-        self.is_empty = not form.is_binary and not self._content.data.strip()
         self.reader = f"{form.module}.{form.function} {form.version}"
         # Stored digests have this beginning.
         digest = hashlib.sha256(f"1 {None if form.is_binary else encoding} ".encode())
         digest.update(self._content.data)
         self.digest = digest.hexdigest()
+
+    def identity(self) -> Identity:
+        return Identity(
+            self.digest, self.reader, not self.is_document and not self._content.data.strip()
+        )
 
     def document(self, worker: Worker) -> Document:
         if self._is_plain:

@@ -46,6 +46,10 @@ class Listing:
         self._excluded = Patterns(exclude)
         self._included = Patterns(include)
         self._linked: set[Path] = set()
+        #: Whether it looks like a mount point without its volume.
+        self.is_empty = not only and all(
+            name.startswith(_HIDDEN) or name == "lost+found" for name in os.listdir(root)
+        )
         if only:
             self._root = (root / only).resolve().parent
             self._entry(root / only, name_of(root / only), [])

@@ -17,9 +17,12 @@ class SyncResult:
     failed: dict[str, str] = field(default_factory=dict)
     #: Files that are no documents, such as pictures and empty files, with the reason.
     skipped: dict[str, str] = field(default_factory=dict)
+    #: Missing files whose records stay, because too many are missing. ``force`` deletes them.
+    kept: list[str] = field(default_factory=list)
 
     def __str__(self) -> str:
-        return ", ".join(f"{len(paths):,} {name}" for name, paths in vars(self).items())
+        shown = (name for name, paths in vars(self).items() if paths or name != "kept")
+        return ", ".join(f"{len(getattr(self, name)):,} {name}" for name in shown)
 
     def __repr__(self) -> str:
         return f"SyncResult({self})"

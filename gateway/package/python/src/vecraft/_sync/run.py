@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import replace
+from enum import Enum, auto
 from pathlib import Path, PurePosixPath
 
 from vecraft_client import ConflictError, NotFoundError, Upsert
@@ -21,16 +23,28 @@ from vecraft_client._values import refused, texts
 from vecraft_client._warn import warn
 
 from .. import _pending
-from .file import File
+from .file import File, Identity
 from .listing import Listing, name_of
 from .own_reader import OwnReader
-from .readers.document import NoDocumentError
+from .readers.document import NoDocumentError, UnreadDocumentError
 from .result import SyncResult
 from .source import Source
 from .worker import Worker
 
 #: More removals than these need ``force``, if they are also more than half of the source.
 _REMOVALS_FREE = 10
+_SAMPLE_CHARS = 10_000
+
+
+class Removals(Enum):
+    """What a run does if most files of its source are missing."""
+
+    FAIL = auto()
+    #: It writes the other changes.
+    WAIT = auto()
+    #: It deletes their records, unless the folder is empty.
+    FOLLOW = auto()
+    FORCE = auto()
 
 
 class Folder:
@@ -65,6 +79,14 @@ class Folder:
         self.encoding = encoding
         self._exclude = texts(exclude, "exclude")
         self._include = texts(include, "include")
+        self._known: dict[str, tuple[object, Identity]] = {}
+
+    def identity(self, listing: Listing, path: str) -> Identity:
+        """A later run of a watch reads only the files that have changed."""
+        if path not in self._known or self._known[path][0] != listing.state[path]:
+            file = File(listing.files[path], self.encoding, self.readers)
+            self._known[path] = listing.state[path], file.identity()
+        return self._known[path][1]
 
     def listing(self) -> Listing:
         try:
@@ -81,7 +103,13 @@ class Run:
     """Compares when it is made; ``steps`` or ``finish`` then does the work. Used once."""
 
     def __init__(
-        self, client: Operations, collection: str, folder: Folder, *, dry_run: bool, force: bool
+        self,
+        client: Operations,
+        collection: str,
+        folder: Folder,
+        *,
+        dry_run: bool,
+        removals: Removals,
     ) -> None:
         self._source = Source(client, collection, folder.source)
         try:
@@ -103,13 +131,19 @@ class Run:
         self._files = listing.files
         self._passed_over = listing.passed_over
         self.result = SyncResult(failed=listing.failed, skipped=listing.skipped)
+        self._is_refused = False
         #: The digests of the files to write, by path.
         self.pending: dict[str, str] = {}
+        #: Documents that are skipped, unlike pictures and empty files, with the reason.
+        self.unread: dict[str, str] = {}
+        self._foreign: list[str] = []
         for path in self._files:
             with self._reading(path):
-                self._compare(path)
-        if not force:
-            self._check_removals()
+                self._compare(path, folder.identity(listing, path))
+        if removals in (Removals.FAIL, Removals.WAIT):
+            self._check_removals(removals is Removals.WAIT)
+        if listing.is_empty and removals is not Removals.FORCE and not self._is_refused:
+            self._keep(f"{folder.path} is empty, as a mount point without its volume is")
 
     @contextmanager
     def _reading(self, path: str) -> Iterator[None]:
@@ -117,13 +151,20 @@ class Run:
             yield
         except NoDocumentError as error:
             (self.result.failed if path in self._stored else self.result.skipped)[path] = str(error)
+            if isinstance(error, UnreadDocumentError):
+                self.unread[path] = str(error)
         except ValueError as error:
             self.result.failed[path] = str(error)
         except OSError as error:
             self.result.failed[path] = error.strerror or str(error)
 
-    def _compare(self, path: str) -> None:
-        file = File(self._files[path], self._folder.encoding, self._folder.readers)
+    def _keep(self, cause: str) -> None:
+        self._is_refused = True
+        self.result.kept.extend(self._gone())
+        if count := len(self.result.kept):
+            warn(f"{cause}. The records of {count:,} files stay; to delete them, use force")
+
+    def _compare(self, path: str, file: Identity) -> None:
         if file.is_empty:
             self.result.skipped[path] = "it is empty"
         elif path in self._stored and self._stored[path].is_of(file):
@@ -145,7 +186,7 @@ class Run:
             and failed.isdisjoint(_with_folders(path))
         ]
 
-    def _check_removals(self) -> None:
+    def _check_removals(self, may_wait: bool) -> None:
         """An empty mount, or another folder of the same name, must not empty the source."""
         stored, folder = self._stored, self._folder
         digests = {*self.pending.values(), *(stored[path].digest for path in self.result.unchanged)}
@@ -161,9 +202,16 @@ class Run:
         else:
             is_other = folder.origin not in origins and lost > same
         if lost > (0 if is_other else max(_REMOVALS_FREE, len(stored) / 2)):
-            message = (
+            cause = (
                 f"{folder.path} lacks {lost:,} of the {len(stored):,} files of source"
-                f" {self._source.name}. Nothing was changed. If it is another folder, give it"
+                f" {self._source.name}"
+            )
+            if may_wait and not is_other:
+                self._keep(cause)
+                return
+            self._is_refused = True
+            message = (
+                f"{cause}. Nothing was changed. If it is another folder, give it"
                 " another source; to delete these records, use force"
             )
             if not self._dry_run:
@@ -180,10 +228,14 @@ class Run:
             document = file.document(worker)
             for warning in dict.fromkeys(document.warnings):
                 warn(f"{line(path)}: {line(warning)}")
+            if self._source.reads_only_english and _has_other_script(document.text):
+                self._foreign.append(path)
             if document.text.strip():
                 first, *rest = self._source.records(path, file, document, self._folder.origin, kept)
                 return [replace(first, if_version=version if former == path else None), *rest]
             self.result.skipped[path] = "it has no text"
+            if file.is_document:
+                self.unread[path] = "it has no text"
         return []
 
     def _batches(self) -> Iterator[dict[str, list[Upsert]]]:
@@ -250,7 +302,14 @@ class Run:
                 else:
                     result.added.append(path)
                     yield path, "added"
-        result.removed.extend(self._gone())
+        if self._foreign:
+            warn(
+                f"the model reads only English, and {len(self._foreign):,} files such as"
+                f" {line(self._foreign[0])} have another script, so their scores by meaning say"
+                " nothing; use the embedding multilingual"
+            )
+        kept = set(result.kept)
+        result.removed.extend(path for path in self._gone() if path not in kept)
         if not self._dry_run:
             self._source.remove([id for path in result.removed for id in self._stored[path].parts])
 
@@ -276,9 +335,14 @@ class Run:
             progress.close()
         if wait:
             _pending.show(self.vectors(), shows_progress)
-        for path, reason in self.result.failed.items():
+        for path, reason in (self.unread | self.result.failed).items():
             warn(f"{line(path)} is not indexed: {line(reason)}")
         return self.result
+
+
+def _has_other_script(text: str) -> bool:
+    letters = re.findall(r"[^\W\d_]", text[:_SAMPLE_CHARS])
+    return 3 * sum("\u0370" <= one < "\u1e00" or one >= "\u1f00" for one in letters) > len(letters)
 
 
 def _with_folders(path: str) -> list[str]:

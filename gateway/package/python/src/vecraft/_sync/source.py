@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import uuid
 import warnings
 from collections.abc import Iterator, Mapping
@@ -16,12 +17,13 @@ from vecraft_client._warn import warn
 
 from .. import _pending
 from . import fields
-from .file import File
+from .file import File, Identity
 from .readers.document import Document
 
 _NAME_BYTES_MAX = 255
 _PAGE = 256
 _CONFLICTS_MAX = 5
+_ENGLISH_MODEL = re.compile(r"/(all-MiniLM|all-mpnet|multi-qa-|e5-|bge-\w+-en)")
 
 
 @dataclass
@@ -34,7 +36,7 @@ class Stored:
     #: The digest, the reader and the number of parts that each record names, by its id.
     parts: dict[str, tuple[str, str | None, int]] = field(default_factory=dict)
 
-    def is_of(self, file: File) -> bool:
+    def is_of(self, file: Identity) -> bool:
         """Not after a run that was interrupted between the parts of a long text."""
         return set(self.parts.values()) == {(file.digest, file.reader, len(self.parts))}
 
@@ -52,9 +54,13 @@ class Source:
         self._client = client
         self._collection = collection
         self._embeds_later = False
+        #: Whether the model of the collection is known to have learned only English.
+        self.reads_only_english = False
 
     def require_texts(self) -> None:
         info = self._client.get_collection(self._collection)
+        model = str(info.raw.get("embedding", {}).get("model"))
+        self.reads_only_english = bool(_ENGLISH_MODEL.search(model))
         if not info.raw.get("embedding") and "text" not in info.text_fields:
             raise refused(
                 f"collection {info.name} has neither an embedding nor the text field 'text',"

@@ -18,6 +18,18 @@ HEAD_BYTES = 8_192
 _CONTROL = re.compile("[\x00-\x06\x10-\x19]")
 #: Western languages have single accented letters; other scripts have whole words above ASCII.
 _OTHER_SCRIPT = re.compile(rb"([\x81-\xff])(?!\1)[\x81-\xff]{4}")
+_LATIN_PAGES = ("cp1252", "cp1250", "cp1254", "cp1257")
+#: The letters beyond ASCII of the languages that are written in these.
+_ALPHABETS = (
+    *("äöüßé", "àâæçéèêëîïôœùûüÿ", "áéíóúüñ", "áâãàçéêíóôõúü", "àèéìíòóùúçï", "åäöæøéšž"),
+    *("áðéíóúýþæö", "áčďéěíňóřšťúůýžäľô", "ąćęłńóśźż", "áéíóöőúüű", "čćđšž", "ăâîşţ"),
+    *("çğıöşüâîû", "ąčęėįšųūž", "āčēģīķļņšūž", "äöõüšž"),
+)
+_LETTERS = re.compile(
+    r"[^\W\d\x00-\x7f\xb2\xb3\xb9\xbc-\xbe]|[\xb3\xb9\xbe\xbf](?<=[a-z].)(?=[a-z])"
+)
+_MIXED = re.compile("[a-z]{2}[\u0370-\u06ff]|[\u0370-\u06ff][a-z]{2}")
+_ACCENTS_ONLY = re.compile("[\xc0-\u017f]{5}")
 
 
 def _unicode_form(head: bytes) -> str | None:
@@ -53,7 +65,7 @@ def decoded(content: bytes, encoding: str | None) -> tuple[str, str | None]:
     except UnicodeDecodeError:
         if form:
             raise
-        text, warning = (content.decode(encoding), None) if encoding else _guessed(content)
+        text, warning = _named(content, encoding) if encoding else _guessed(content)
     # DOS ends a file with this character.
     return re.sub(r"\r{1,2}\n|\r", "\n", text).removesuffix("\x1a"), warning
 
@@ -63,7 +75,39 @@ def _guessed(content: bytes) -> tuple[str, str]:
     damaged = text.count("\ufffd")
     if len(text) - len(text.encode("ascii", errors="ignore")) > 4 * damaged:
         return text, f"it is UTF-8 with {damaged:,} damaged characters"
-    text = content.decode("cp1252", errors="replace")
+    page = _latin_page(content) or "cp1252"
+    text = content.decode(page, errors="replace")
     if "\ufffd" in text or _OTHER_SCRIPT.search(content):
         raise ValueError("it is not UTF-8; name its encoding, such as cp1251 or cp932")
-    return text, "it is not UTF-8, and was read as cp1252; name the encoding if that is wrong"
+    return text, f"it is not UTF-8, and was read as {page}; name the encoding if that is wrong"
+
+
+def _named(content: bytes, encoding: str) -> tuple[str, str | None]:
+    """One encoding is named for a whole folder, whose files may have several."""
+    text = content.decode(encoding)
+    is_odd = not _is_of_one_language(text) and (
+        _MIXED.search(text)
+        or _ACCENTS_ONLY.search(text)
+        or (_is_latin(text) and _latin_page(content))
+    )
+    return (
+        text,
+        f"it was read as {encoding}, and seems to have another encoding" if is_odd else None,
+    )
+
+
+def _latin_page(content: bytes) -> str | None:
+    """The first code page in which all letters are of one language."""
+    texts = ((page, content.decode(page, errors="replace")) for page in _LATIN_PAGES)
+    fitting = (page for page, text in texts if "\ufffd" not in text and _is_of_one_language(text))
+    return next(fitting, None)
+
+
+def _is_latin(text: str) -> bool:
+    return all(letter < "\u0250" for letter in set(text) if letter.isalpha())
+
+
+def _is_of_one_language(text: str) -> bool:
+    # A wrong code page also turns letters into signs, such as the superscript 3.
+    letters = set("".join(_LETTERS.findall(text)).lower()) - set("\xaa\xb5\xba\u0307i")
+    return any(letters <= set(alphabet) for alphabet in _ALPHABETS)

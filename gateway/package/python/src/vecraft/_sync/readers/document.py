@@ -8,6 +8,14 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 TEXT_BYTES_MAX = 16 << 20
+#: Of files within files.
+DEPTH_MAX = 8
+
+#: What Markdown takes for a heading, or for the beginning of a block that hides headings.
+_MARK = re.compile(
+    r"(?m)^([ >]*)(?=#{1,6}(?:\s|$)|```|~~~|(?:=+|-+)[ \t]*$"
+    r"|<(?:[!?]|(?i:pre|script|style|textarea)\b))"
+)
 
 _ROMAN = {"m": 1000, "cm": 900, "d": 500, "cd": 400, "c": 100, "xc": 90, "l": 50, "xl": 40}
 _ROMAN |= {"x": 10, "ix": 9, "v": 5, "iv": 4, "i": 1}
@@ -15,6 +23,10 @@ _ROMAN |= {"x": 10, "ix": 9, "v": 5, "iv": 4, "i": 1}
 
 class NoDocumentError(ValueError):
     """The file has no text by its nature, like a picture."""
+
+
+class UnreadDocumentError(NoDocumentError):
+    """The file has a text that no reader knows."""
 
 
 class LimitError(ValueError):
@@ -40,6 +52,7 @@ class Document:
     warnings: list[str] = field(default_factory=list)
     fields: dict[str, Any] = field(default_factory=dict)
     is_markdown: bool = True
+    is_csv: bool = False
 
 
 def limit(what: str, size: int, most: int, unit: str = "bytes") -> None:
@@ -53,6 +66,16 @@ def blocks(texts: Iterable[str]) -> str:
 
 def flat(text: str) -> str:
     return " ".join(text.split())
+
+
+def plain(text: str) -> str:
+    """Keeps a text from naming places when it becomes a part of Markdown."""
+    return _MARK.sub(r"\1\\", text)
+
+
+def fenced(code: str) -> str:
+    fence = max(re.findall("`{3,}", code), key=len, default="``") + "`"
+    return f"{fence}\n{code}\n{fence}"
 
 
 def heading(text: str, level: int = 1) -> str:

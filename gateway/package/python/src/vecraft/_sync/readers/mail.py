@@ -1,4 +1,4 @@
-"""Mail, mailboxes and Outlook messages, with their attachments."""
+"""Mail and mailboxes, with their attachments."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from email.utils import parsedate_to_datetime
 
 from . import read as read_any
 from .decoding import decoded
-from .document import Content, Document, LimitError, blocks, heading
+from .document import Content, Document, LimitError, blocks, heading, plain
 from .html import of_markup
 
 _HEADERS = ("Subject", "From", "To", "Cc", "Date")
@@ -30,20 +30,31 @@ def read(content: Content) -> Document:
     if data.startswith(b"\xef\xbb\xbf") or 0 in data[:4]:
         data = decoded(data, None)[0].encode()
     message = email.message_from_bytes(data.lstrip(), policy=email.policy.default)
-    document = _headed({name: _header(message, name) for name in _HEADERS})
+    document = headed({name: _header(message, name) for name in _HEADERS})
     with suppress(ValueError):
         document.fields["date"] = parsedate_to_datetime(_header(message, "Date")).isoformat()
     document.text = blocks([document.text, *_parts(message, content, document.warnings)])
     return document
 
 
+def apple(content: Content) -> Document:
+    """The message stands between a line with its length and a list of properties."""
+    length, _, rest = content.data.partition(b"\n")
+    return read(content._replace(data=rest[: int(length)]) if length.strip().isdigit() else content)
+
+
 def _header(message: Message, name: str) -> str:
+    return unencoded(
+        ", ".join(text for key, text in message.raw_items() if key.lower() == name.lower())
+    )
+
+
+def unencoded(header: str) -> str:
     """Parsed as a subject, since the parsers of addresses and dates drop what is malformed."""
-    raw = ", ".join(text for key, text in message.raw_items() if key.lower() == name.lower())
-    return str(email.policy.default.header_fetch_parse("Subject", raw))
+    return str(email.policy.default.header_fetch_parse("Subject", header))
 
 
-def _headed(headers: Mapping[str, str]) -> Document:
+def headed(headers: Mapping[str, str]) -> Document:
     lines = "\n".join(
         f"{name}: {text}" for name, text in headers.items() if text and name != "Subject"
     )
@@ -60,7 +71,7 @@ def _parts(part: Message, content: Content, warnings: list[str]) -> Iterator[str
         warnings.append("its encrypted content is not read")
     elif kind == "message/rfc822":
         yield from (
-            _attached(content.inner("message.eml", one.as_bytes()), warnings) for one in inner
+            attached(content.inner("message.eml", one.as_bytes()), warnings) for one in inner
         )
     elif kind == "multipart/alternative":
         # Programs show the last one, and a calendar entry only beside it.
@@ -75,7 +86,7 @@ def _parts(part: Message, content: Content, warnings: list[str]) -> Iterator[str
         not kind.startswith("image/") or part.get_content_disposition() == "attachment"
     ):
         name = name or "attachment" + (mimetypes.guess_extension(kind) or "")
-        yield _attached(content.inner(name, data, part.get_content_charset()), warnings)
+        yield attached(content.inner(name, data, part.get_content_charset()), warnings)
 
 
 def _body(part: Message, data: bytes, content: Content, warnings: list[str]) -> str:
@@ -87,59 +98,37 @@ def _body(part: Message, data: bytes, content: Content, warnings: list[str]) -> 
         warnings += [warning] if warning else []
     if str(part.get_param("delsp")).lower() == "yes":
         text = text.replace(" \n", "")
-    return of_markup(text).text if part.get_content_subtype() == "html" else text
+    return of_markup(text).text if part.get_content_subtype() == "html" else plain(text)
 
 
-def _attached(content: Content, warnings: list[str], *, is_named: bool = True) -> str:
+def attached(content: Content, warnings: list[str], dates: list[str] | None = None) -> str:
+    """The text of a file under its name. A message of a mailbox has none, and adds its date."""
     text = ""
     try:
         document = read_any(content)
         warnings += [f"{content.name}: {warning}" for warning in document.warnings]
         text = document.text.replace("\f", "\n")
+        text = text if document.is_markdown else plain(text)
+        if dates is not None and "date" in document.fields:
+            dates.append(document.fields["date"])
     except LimitError:
         raise
     except ValueError as error:
         warnings.append(f"{content.name} in it is not read: {error}")
-    return blocks([heading(content.name, 2) if is_named else "", text])
+    return blocks([heading(content.name, 2) if dates is None else "", text])
 
 
 def mailbox(content: Content) -> Document:
     messages = re.split(rb"(?m)^From .*\n(?=[\w-]+:)", content.data)
     warnings: list[str] = []
-    texts = (
-        _attached(
+    dates: list[str] = []
+    text = blocks(
+        attached(
             content.inner(f"{number}.eml", re.sub(rb"(?m)^>(?=>*From )", b"", data)),
             warnings,
-            is_named=False,
+            dates,
         )
         for number, data in enumerate(messages)
     )
     # The subject of its first message is not its title.
-    return Document(blocks(texts), content.name, warnings)
-
-
-def outlook(content: Content) -> Document:
-    import oxmsg
-
-    message = oxmsg.Message.load(content.data)
-    date = message.sent_date.isoformat() if message.sent_date else ""
-    to = ", ".join(f"{one.name} <{one.email_address}>" for one in message.recipients)
-    document = _headed(
-        {"Subject": message.subject, "From": message.sender or "", "To": to, "Date": date}
-    )
-    document.fields = {"date": date} if date else {}
-    texts = [(message.body or "").replace("\r\n", "\n") or of_markup(message.html_body or "").text]
-    if not texts[0].strip():
-        document.warnings.append("it has no body as text or HTML")
-    for one in message.attachments:
-        if one.attached_by_value:
-            texts.append(
-                _attached(
-                    content.inner(one.file_name or "attachment", one.file_bytes or b""),
-                    document.warnings,
-                )
-            )
-        else:
-            document.warnings.append("an embedded message or object is not read")
-    document.text = blocks([document.text, *texts]).replace("\0", "")
-    return document
+    return Document(text, content.name, warnings, {"date": dates} if dates else {})

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from .decoding import decoded
-from .document import Content, Document, blocks
+from .document import Content, Document, blocks, fenced
 from .html import of_markup
 from .text import without_data
 
@@ -36,4 +36,4 @@ def _parts(cell: dict[str, Any]) -> Iterator[str]:
 
 def _fenced(code: str) -> str:
     without_colours = re.sub(r"\x1b\[[\d;]*\w", "", code).rstrip()
-    return f"```\n{without_colours}\n```" if without_colours else ""
+    return fenced(without_colours) if without_colours else ""

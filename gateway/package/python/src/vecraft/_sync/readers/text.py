@@ -8,11 +8,13 @@ import re
 from contextlib import suppress
 from typing import Any
 
-from .decoding import decoded
+from .decoding import HEAD_BYTES, decoded
 from .document import Content, Document
 
 _INLINE_DATA = re.compile(r"(data:[\w.+/=;-]{0,99};base64,)[A-Za-z0-9+/=%]+")
+_QUOTED = r'(?<![^,;\t|\n])"[^"]*(?:""[^"]*)*"'
 _FRONT_MATTER = re.compile(r"---[ \t]*\n(.{0,32768}?)\n(?:---|\.\.\.)[ \t]*(?:\n|$)", re.DOTALL)
+_TITLE = re.compile(r"\s*(?:# +(.+)|(\S.*)\n {0,3}=+[ \t]*$)", re.MULTILINE)
 
 
 def without_data(text: str) -> str:
@@ -24,6 +26,39 @@ def read(content: Content) -> Document:
     return Document(without_data(text), None, [warning] if warning else [], is_markdown=False)
 
 
+def csv_text(content: Content) -> Document:
+    document = read(content)
+    document.is_csv = True
+    # Decimal numbers have commas too, so another sign counts if half of the lines have it.
+    lines = re.sub(_QUOTED, "", document.text[:HEAD_BYTES]).split("\n")
+    others = (sign for sign in "\t;|" if 2 * sum(sign in line for line in lines) >= len(lines))
+    document.text = _numbers_apart(document.text, next(others, ","), _QUOTED)
+    return document
+
+
+def _numbers_apart(text: str, separator: str, quoted: str) -> str:
+    """A search would take 32,2 for one number."""
+    if separator not in ",;":
+        return text
+    found = re.compile(rf"({quoted})|(?<=\d){separator}(?=[-+]?\d)")
+    return found.sub(lambda one: one[1] or separator + " ", text)
+
+
+def folded_text(content: Content) -> Document:
+    """Calendars and address cards break their long lines within words."""
+
+    def unfolded(lines: re.Match[str]) -> str:
+        line = re.sub(r"(?i)(;ENCODING=B(?:ASE64)?\b[^:]*:).*", r"\1", re.sub("\n.", "", lines[0]))
+        line = re.sub(r"\\([nN,;\\])", lambda sign: " " if sign[1] in "nN" else sign[1], line)
+        return without_data(line) + "\n" * lines[0].count("\n")
+
+    # A fold may split the bytes of a character.
+    data = re.sub(rb"(\r?\n[ \t])([\x80-\xbf]+)", rb"\2\1", content.data)
+    text, warning = decoded(data, content.encoding)
+    text = re.sub(r".+(?:\n[ \t].*)*", unfolded, text)
+    return Document(text, None, [warning] if warning else [], is_markdown=False)
+
+
 def markdown(content: Content) -> Document:
     document = read(content)
     document.is_markdown = True
@@ -32,8 +67,10 @@ def markdown(content: Content) -> Document:
             document.fields = _fields(front[1])
         except ValueError as error:
             document.warnings.append(f"its front matter gives no fields: {error}")
-    first = re.match(r"\s*# +(.+)", document.text[front.end() if front else 0 :])
-    document.title = str(document.fields.pop("title", "") or (first[1] if first else ""))
+    first = _TITLE.match(document.text, front.end() if front else 0)
+    document.title = str(
+        document.fields.pop("title", "") or (first[1] or first[2] if first else "")
+    )
     return document
 
 
@@ -65,6 +102,7 @@ def json_text(content: Content) -> Document:
         return re.sub(r"[\x00-\x1f]", " ", json.loads(f'"{escape[0]}"'))
 
     document = read(content)
+    document.text = _numbers_apart(document.text, ",", r'"(?:[^"\\\n]|\\.)*"')
     document.text = re.sub(r'(?:\\u[0-9a-fA-F]{4}|\\["\\/bfnrt])+', unescaped, document.text)
     return document
 

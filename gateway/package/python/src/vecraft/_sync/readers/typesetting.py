@@ -25,6 +25,8 @@ _LIGATURES = {"\x0b": "ff", "\x0c": "fi", "\x0e": "ffi", "\x0f": "ffl"}
 _LIGATURES |= dict(zip("\x1b\x1c\x1d\x1e\x1f", ("ff", "fi", "fl", "ffi", "ffl"), strict=True))
 _WITHOUT_SPACES = "[\u0e00-\u0e7f\u3001-\u30ff\u3400-\u9fff]"
 _LINE_CHARS = 200
+#: After a whole word, these are words of their own.
+_NO_ENDINGS = {"in", "of", "to", "by", "up", "the", "for"}
 
 #: The left, bottom, right and top of the character at an index.
 Boxes = Callable[[int], tuple[float, float, float, float]]
@@ -33,6 +35,11 @@ Boxes = Callable[[int], tuple[float, float, float, float]]
 def placed(text: str, box: Boxes) -> str:
     """Mends what only the places of the characters show."""
     letters = list(text)
+    # A glyph without a letter may get the same mark, but its line continues behind it.
+    for mark in re.finditer(rf"{BREAK}(?=\w)", text):
+        own, after = box(mark.start()), box(mark.end())
+        if after[0] >= own[0] and after[1] < own[3] and own[1] < after[3]:
+            letters[mark.start()] = "\ufffd"
     for accent in re.finditer(f"[{''.join(_ACCENTS)}]", text):
         at = accent.start()
         middle = (box(at)[0] + box(at)[2]) / 2
@@ -108,6 +115,7 @@ def unbroken(text: str) -> str:
         left, right = found.groups()
         joined, hyphened = words[(left + right).lower()], words[f"{left}-{right}".lower()]
         are_words = all(len(part) > 3 and words[part.lower()] for part in (left, right))
+        are_words |= len(left) > 5 and words[left.lower()] > 0 and right in _NO_ENDINGS
         is_name = not (left[-1] + right[0]).isalpha() or left[-1].isupper() != right[0].isupper()
         return left + "-" * (hyphened > joined or (not joined and (are_words or is_name))) + right
 

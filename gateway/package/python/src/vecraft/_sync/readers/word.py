@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
 from . import read as read_any
-from .document import Content, Document, blocks, heading, raised, table
+from .document import Content, Document, blocks, heading, plain, raised, table
 from .equation import linear
 from .package import Package, value
 from .word_numbering import Numbering
@@ -88,7 +88,7 @@ class _Word:
         outline = int(self._setting(paragraph, "pPr/outlineLvl") or 9)
         if named := re.fullmatch(r"(?i)heading (\d)|title", self._setting(paragraph, "name") or ""):
             outline = int(named[1] or 1) - 1
-        return heading(text, outline + 1) if outline < 9 else text
+        return heading(text, outline + 1) if outline < 9 else plain(text)
 
     def _inline(self, element: Element) -> str:
         tag = element.tag

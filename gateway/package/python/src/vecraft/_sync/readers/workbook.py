@@ -5,13 +5,14 @@ from __future__ import annotations
 import io
 import re
 import warnings
-from datetime import datetime, time
-from decimal import ROUND_HALF_UP, Decimal, localcontext
+from datetime import datetime, time, timedelta
+from decimal import Decimal
 
+from . import cell_formats
 from .document import Content, Document, blocks, heading, table
 from .package import Package
 
-_TOKEN = re.compile(r'"[^"]*"|\[[^]]*]|[\\_*].|[#0?][#0?,]*(?:\.[#0?]*,*)?|.')
+_STRICT = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
 _UNCALCULATED = re.compile(rb'<c(?![^>]*t="str")[^>]*><f[^<]*</f>(?:<v ?/>|<v></v>)?</c>')
 
 
@@ -19,6 +20,9 @@ def read(content: Content) -> Document:
     import openpyxl
 
     package = Package(content)
+    # openpyxl finds no sheets in Strict Open XML, and refuses a binary book.
+    if package.main().endswith(".bin") or _STRICT in package.data(package.main()):
+        return binary(content)
     parts = package.links(package.main(), "worksheet")
     names = {
         one.get("name", ""): one.get("r:id", "")
@@ -78,37 +82,10 @@ def _shown(cell: object, pattern: str | None = None) -> str:
     if isinstance(cell, bool):
         return str(cell).upper()
     if isinstance(cell, int | float):
-        return _number(Decimal(cell if isinstance(cell, int) else f"{cell:.15g}"), pattern or "")
+        stored = Decimal(cell if isinstance(cell, int) else f"{cell:.15g}")
+        return cell_formats.number(stored, pattern or "")
+    if isinstance(cell, timedelta):
+        return cell_formats.duration(cell, pattern or "")
     if isinstance(cell, datetime) and cell.time() == time():
         return str(cell.date())
     return "" if cell is None else re.sub("_x000[9AD]_", " ", str(cell))
-
-
-def _number(number: Decimal, pattern: str) -> str:
-    """A pattern with fractions, exponents, scales or conditions gives the stored number."""
-    tokens = _TOKEN.findall(pattern.split(";")[0])
-    digits = [token for token in tokens if token[0] in "#0?"]
-    if (
-        len(digits) != 1
-        or digits[0].endswith(",")
-        or {"/", "."} & set(tokens)
-        or re.search(r"\[[<>=]", pattern)
-    ):
-        return f"{number:f}"
-    whole, _, decimals = digits[0].partition(".")
-    with localcontext() as context:
-        context.rounding = ROUND_HALF_UP
-        text = format(
-            abs(number) * 100 ** tokens.count("%"), f"{',' * (',' in whole)}.{len(decimals)}f"
-        )
-    width = len(whole.replace(",", "").lstrip("#?"))
-    before, _, after = text.partition(".")
-    text = f"{before.zfill(width)}.{after.rstrip('0').ljust(decimals.count('0'), '0')}"
-    shown = (text.rstrip(".") if token == digits[0] else _literal(token) for token in tokens)
-    return "-" * (number < 0) + "".join(shown).strip()
-
-
-def _literal(token: str) -> str:
-    if token.startswith("[$"):
-        return token[2:-1].partition("-")[0]
-    return "" if token[0] in "[_*" else token.strip('"\\')

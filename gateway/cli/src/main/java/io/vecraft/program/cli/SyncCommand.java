@@ -2,6 +2,7 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.arguments.FileOptions;
 import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.python.SyncPython;
@@ -11,10 +12,6 @@ import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,30 +54,7 @@ final class SyncCommand extends RecordsCommand {
           "Begins the id of each record. A run deletes only in its source. Default: the folder's name.")
   Optional<String> source = Optional.empty();
 
-  @Option(
-      names = "--exclude",
-      paramLabel = "GLOB",
-      description = "Leave out what this line of a .gitignore would; may be repeated.")
-  List<String> exclude = new ArrayList<>();
-
-  @Option(
-      names = "--include",
-      paramLabel = "GLOB",
-      description = "Read these files although they are generated or ignored; may be repeated.")
-  List<String> include = new ArrayList<>();
-
-  @Option(
-      names = "--reader",
-      paramLabel = "SUFFIX=COMMAND",
-      description =
-          "A command that prints the text of such files; the word {} stands for the file.")
-  Map<String, String> readers = new LinkedHashMap<>();
-
-  @Option(
-      names = "--encoding",
-      paramLabel = "NAME",
-      description = "Of text files that are not Unicode, such as cp1251.")
-  Optional<String> encoding = Optional.empty();
+  @Mixin FileOptions files = new FileOptions();
 
   @Option(names = "--watch", description = "Keep running, and sync after each change.")
   boolean watch;
@@ -90,7 +64,8 @@ final class SyncCommand extends RecordsCommand {
 
   @Option(
       names = "--force",
-      description = "Allow deleting more than half of the source, if that is over ten records.")
+      description =
+          "Allow deleting all of the source, or more than half if that is over ten records.")
   boolean force;
 
   @Override
@@ -112,24 +87,19 @@ final class SyncCommand extends RecordsCommand {
             .put("collection", collection)
             .put("tenant", api.tenant().orElse(null))
             .put("source", source.orElse(null))
-            .put("encoding", encoding.orElse(null))
             .put("watch", watch)
             .put("dry_run", dryRun)
             .put("force", force)
             .put("json", connection.json);
-    exclude.forEach(options.putArray("exclude")::add);
-    include.forEach(options.putArray("include")::add);
-    readers.forEach(options.putObject("readers")::put);
-    return python.sync(options.set("connection", connection.forPython()));
+    return python.sync(files.addTo(options).set("connection", connection.forPython()));
   }
 
   private ObjectNode definition(boolean hasTenancy) {
     ObjectNode definition = RestClient.object().put("tenancy", hasTenancy);
-    embedding.ifPresent(text -> {
-      ObjectNode settings = CollectionCommand.embedding(text, Optional.empty());
-      definition.set(
-          "embedding", settings.has("passages") ? settings : settings.put("passages", true));
-    });
+    embedding.ifPresent(text ->
+        definition.set(
+            "embedding",
+            FileOptions.forFiles(CollectionCommand.embedding(text, Optional.empty()))));
     passages.addTo(definition);
     return definition;
   }

@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import io.vecraft.common.Threads;
+import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.ModelSource;
+import io.vecraft.program.cli.arguments.FileOptions;
+import io.vecraft.program.cli.connection.Connection;
 import io.vecraft.program.cli.python.SyncPython;
 import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.rest.RestClient;
@@ -28,62 +31,107 @@ final class FollowedFolder implements AutoCloseable {
   private static final String COLLECTION = "files";
   private static final long FIRST_RUN_WAIT_S = 10;
   private static final int FAILURES_SHOWN = 3;
+  private static final String UNREAD =
+      "The folder is still being read, so files may be missing or outdated.";
 
-  private final Path folder;
+  private final Place place;
   private final Optional<ModelSource> model;
   private final SyncPython python;
+  private final SharedServer server;
+  private final Sending sending;
   private final CountDownLatch firstRun = new CountDownLatch(1);
-  private volatile String lack =
-      "The folder is still being read, so files may be missing or outdated.";
+  private volatile boolean hasWaited;
+  private volatile String lack = UNREAD;
   private volatile Optional<Process> process = Optional.empty();
 
-  FollowedFolder(Path folder, Optional<ModelSource> model, SyncPython python) throws IOException {
-    this.folder = folder.toRealPath();
-    this.model = model;
-    this.python = python;
+  /**
+   * A folder, and how it is read.
+   *
+   * @param home of the user
+   */
+  record Place(Path folder, FileOptions options, String home) {
+    /**
+     * The data directory for it and a model. It is a cache, since the folder has all that it has.
+     */
+    Path database(Optional<ModelSource> model) {
+      String cache =
+          Optional.ofNullable(System.getenv("XDG_CACHE_HOME"))
+              .filter(path -> path.startsWith("/"))
+              .orElse(home + "/.cache");
+      // Agents with other options would undo each other's writes.
+      String name =
+          folder
+              + model.map(m -> "\0" + m.text()).orElse("")
+              + (options.areGiven() ? "\0" + options.addTo(RestClient.object()) : "");
+      String hash = Hashing.sha256().hashUnencodedChars(name).toString();
+      return Path.of(cache, "vecraft", "folders", hash.substring(0, 16));
+    }
   }
 
-  /**
-   * The data directory for this folder and model. It is a cache, since the folder has all that it
-   * has.
-   */
-  Path database(String home) {
-    String cache =
-        Optional.ofNullable(System.getenv("XDG_CACHE_HOME"))
-            .filter(path -> path.startsWith("/"))
-            .orElse(home + "/.cache");
-    return Path.of(
-        cache,
-        "vecraft",
-        "folders",
-        Hashing.sha256()
-            .hashUnencodedChars(folder + model.map(m -> "\0" + m.text()).orElse(""))
-            .toString()
-            .substring(0, 16));
+  /** Passes a request of the agent on. */
+  interface Sending {
+    JsonNode send(RestClient api, byte[] request) throws IOException;
+  }
+
+  private FollowedFolder(
+      Place place,
+      Optional<ModelSource> model,
+      SyncPython python,
+      Connection connection,
+      Sending sending)
+      throws IOException {
+    this.place = place;
+    this.model = model;
+    this.python = python;
+    this.sending = sending;
+    this.server = new SharedServer(place.database(model), connection, this::into);
+  }
+
+  /** Begins to follow the folder. The model has to be downloaded. */
+  static FollowedFolder open(
+      Place place,
+      Optional<ModelSource> model,
+      SyncPython python,
+      Connection connection,
+      Sending sending)
+      throws IOException, InterruptedException {
+    var folder = new FollowedFolder(place, model, python, connection, sending);
+    try {
+      if (model.isPresent()) {
+        new AllowedModels(place.database(model)).add(model.get());
+      }
+      var unused = folder.server.client();
+      return folder;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      folder.close();
+      throw e;
+    }
   }
 
   /** Follows the folder into this server, in place of an earlier one. */
-  synchronized void into(RestClient api, String key) throws IOException {
-    close();
+  private void into(RestClient api, String key) throws IOException {
+    process.ifPresent(Process::destroy);
     var target = new ImportTarget(api, COLLECTION);
     if (target.description().isEmpty()) {
       ObjectNode definition = RestClient.object();
       model.ifPresent(m ->
-          definition
-              .putObject("embedding")
-              .put("provider", "onnx")
-              .put("model", ModelSource.chosenFor(m.text()).isPresent() ? m.text() : m.name())
-              .put("passages", true));
+          FileOptions.forFiles(
+              definition
+                  .putObject("embedding")
+                  .put("provider", "onnx")
+                  .put(
+                      "model", ModelSource.chosenFor(m.text()).isPresent() ? m.text() : m.name())));
       target.create(definition);
     }
     ObjectNode options =
         RestClient.object()
-            .put("folder", folder.toString())
+            .put("folder", place.folder.toString())
             .put("collection", COLLECTION)
-            .put("dry_run", false);
-    List.of("watch", "force", "mirror", "json").forEach(name -> options.put(name, true));
-    List.of("tenant", "source", "encoding").forEach(options::putNull);
-    options.putArray("exclude");
+            .put("dry_run", false)
+            .put("force", false);
+    List.of("watch", "mirror", "json").forEach(name -> options.put(name, true));
+    List.of("tenant", "source").forEach(options::putNull);
+    place.options.addTo(options);
     options.putObject("connection").put("endpoint", api.endpoint().toString()).put("api_key", key);
     Process started = python.start(options, ProcessBuilder.Redirect.PIPE);
     process = Optional.of(started);
@@ -95,13 +143,17 @@ final class FollowedFolder implements AutoCloseable {
   private void read(Process sync) {
     try (BufferedReader results = sync.inputReader()) {
       for (String line = results.readLine(); line != null; line = results.readLine()) {
-        JsonNode failed = new ObjectMapper().readTree(line).path("failed");
+        JsonNode result = new ObjectMapper().readTree(line);
+        JsonNode failed = result.path("failed");
         lack =
-            failed.isEmpty()
-                ? ""
-                : "Files that could not be read: %d, such as %s"
-                    .formatted(
-                        failed.size(), failed.propertyStream().limit(FAILURES_SHOWN).toList());
+            !result.path("kept").isEmpty()
+                ? "The folder is empty now, or not mounted. The answers are of the %d files that it had."
+                    .formatted(result.path("kept").size())
+                : failed.isEmpty()
+                    ? ""
+                    : "Files that could not be read: %d, such as %s"
+                        .formatted(
+                            failed.size(), failed.propertyStream().limit(FAILURES_SHOWN).toList());
         firstRun.countDown();
       }
     } catch (IOException _) {
@@ -111,20 +163,30 @@ final class FollowedFolder implements AutoCloseable {
     }
   }
 
+  /** Returns whether that run has succeeded. */
+  boolean awaitFirstRun() throws InterruptedException {
+    firstRun.await();
+    return !lack.equals(UNREAD);
+  }
+
   /**
    * A tool waits a little for the first run, so that a small folder is whole from the first search.
    */
-  JsonNode answer(byte[] request, StdioBridge.Server server)
-      throws IOException, InterruptedException {
-    if (new ObjectMapper().readTree(request).path("method").asText().equals("tools/call")
-        && !firstRun.await(FIRST_RUN_WAIT_S, TimeUnit.SECONDS)) {
-      firstRun.countDown();
+  JsonNode answer(byte[] request) throws IOException, InterruptedException {
+    if (!hasWaited
+        && new ObjectMapper().readTree(request).path("method").asText().equals("tools/call")) {
+      hasWaited = !firstRun.await(FIRST_RUN_WAIT_S, TimeUnit.SECONDS);
     }
+    RestClient api = server.client();
     String note =
-        process.filter(Process::isAlive).isPresent() && Files.isDirectory(folder)
+        process.filter(Process::isAlive).isPresent() && Files.isDirectory(place.folder)
             ? lack
             : "The folder is not followed any more; the log of vecraft mcp has the cause.";
-    JsonNode answer = server.answer(request);
+    return noted(sending.send(api, request), note);
+  }
+
+  /** Adds a note, unless it is empty, to the answer of a tool. */
+  static JsonNode noted(JsonNode answer, String note) {
     if (!note.isEmpty() && answer.at("/result/content") instanceof ArrayNode content) {
       content.addObject().put("type", "text").put("text", note);
     }
@@ -132,7 +194,8 @@ final class FollowedFolder implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     process.ifPresent(Process::destroy);
+    server.close();
   }
 }

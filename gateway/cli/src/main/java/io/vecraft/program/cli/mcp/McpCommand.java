@@ -1,21 +1,19 @@
 package io.vecraft.program.cli.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.ModelSource;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.mcp.EndpointOptions;
+import io.vecraft.program.cli.arguments.FileOptions;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.arguments.TypedText;
 import io.vecraft.program.cli.connection.Connection;
 import io.vecraft.program.cli.output.ExitCodes;
-import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.python.SyncPython;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
-import io.vecraft.program.standalone.FolderServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,6 +61,8 @@ public final class McpCommand implements Callable<Integer> {
       description = "With --files: a local model, such as english, to search by meaning too.")
   Optional<ModelSource> embedding = Optional.empty();
 
+  @Mixin FileOptions fileOptions = new FileOptions();
+
   @Option(names = "--read-only", description = "Offer only the tools that read.")
   boolean readOnly;
 
@@ -82,40 +81,27 @@ public final class McpCommand implements Callable<Integer> {
 
   @Mixin Connection connection = new Connection();
 
-  /** Of the folder's server, which has another address after each start. */
-  private @Nullable RestClient client;
-
-  private Optional<FollowedFolder> followed = Optional.empty();
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     check();
     if (files.isPresent()) {
-      followed =
-          Optional.of(
-              new FollowedFolder(
-                  path(files.get()), embedding, SyncPython.find(spec.commandLine().getErr())));
+      SyncPython python = SyncPython.find(spec.commandLine().getErr());
+      var place = new FollowedFolder.Place(path(files.get()).toRealPath(), fileOptions, home());
+      try (var served =
+          new ServedFiles(
+              embedding,
+              model -> FollowedFolder.open(place, model, python, connection, this::send))) {
+        serve(served);
+      }
     } else if (database.isEmpty() || database.get().contains("://")) {
       try (RestClient api = database.map(this::openAddress).orElseGet(connection::open)) {
         serve(request -> send(api, request));
       }
-      return ExitCodes.OK;
-    }
-    Path launcher = Path.of(System.getProperty("vecraft.launcher", "vecraft")).toAbsolutePath();
-    try (var folder =
-        new FolderServer(
-            launcher,
-            followed.isPresent() ? followed.get().database(home()) : folder(database.get()))) {
-      if (embedding.isPresent()) {
-        ModelDownloads.prepare(embedding.get());
-        new AllowedModels(followed.orElseThrow().database(home())).add(embedding.get());
+    } else {
+      try (var server = new SharedServer(folder(database.get()), connection, (_, _) -> {})) {
+        var unused = server.client();
+        serve(request -> send(server.client(), request));
       }
-      var unused = clientOf(folder);
-      StdioBridge.Server server = request -> send(clientOf(folder), request);
-      serve(followed.isPresent() ? request -> followed.get().answer(request, server) : server);
-    } finally {
-      followed.ifPresent(FollowedFolder::close);
-      Optional.ofNullable(client).ifPresent(RestClient::close);
     }
     return ExitCodes.OK;
   }
@@ -123,6 +109,9 @@ public final class McpCommand implements Callable<Integer> {
   private void check() {
     if (embedding.isPresent() && files.isEmpty()) {
       throw new UsageException("--embedding needs --files");
+    }
+    if (fileOptions.areGiven() && files.isEmpty()) {
+      throw new UsageException("--exclude, --include, --reader and --encoding need --files");
     }
     if (files.isPresent()
         && (database.isPresent() || tenant.isPresent() || connection.isTyped("--endpoint"))) {
@@ -188,19 +177,6 @@ public final class McpCommand implements Callable<Integer> {
           folder.toAbsolutePath() + " has no database, and --read-only creates none");
     }
     return folder.toAbsolutePath();
-  }
-
-  private synchronized RestClient clientOf(FolderServer folder)
-      throws IOException, InterruptedException {
-    URI endpoint = folder.endpoint();
-    if (client == null || !client.endpoint().equals(endpoint)) {
-      Optional.ofNullable(client).ifPresent(RestClient::close);
-      client = connection.at(endpoint).openWithOwnKey(folder.key());
-      if (followed.isPresent()) {
-        followed.get().into(client, folder.key().orElse(""));
-      }
-    }
-    return client;
   }
 
   private void serve(StdioBridge.Server server) throws IOException, InterruptedException {
