@@ -64,7 +64,8 @@ def _literal(token: str) -> str:
 def duration(time: timedelta, pattern: str) -> str:
     """Its first unit has no upper bound, so a day and a half is 36:00."""
     units = re.findall(r"([hms])\1*", re.sub(r'"[^"]*"|\[[^]hms][^]]*]|;.*', "", pattern.lower()))
-    left, parts = round(abs(time.total_seconds())), []
+    left = round(abs(time.total_seconds()))
+    parts: list[str] = []
     for unit in units or "hms":
         count, left = divmod(left, _SECONDS[unit])
         parts.append(f"{count:02}" if parts else str(count))
