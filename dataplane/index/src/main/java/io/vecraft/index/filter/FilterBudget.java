@@ -1,7 +1,6 @@
 package io.vecraft.index.filter;
 
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 
 /** Counts what one filter uses of its limits. Used by one thread. */
 final class FilterBudget {
@@ -75,8 +74,11 @@ final class FilterBudget {
       throw new FilterException(
           "the texts of the filter have more than " + charsMax + " characters", position);
     }
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new FilterException("the text has a half surrogate pair", position);
+    for (int at = 0, c; at < text.length(); at += Character.charCount(c)) {
+      c = text.codePointAt(at);
+      if (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE) {
+        throw new FilterException("the text has a half surrogate pair", position);
+      }
     }
     return new Filter.Value.Text(text);
   }

@@ -268,7 +268,12 @@ final class JsonFilterReader {
     budget.values(array(json, at).size(), at);
     List<Value> values = new ArrayList<>(json.size());
     for (int i = 0; i < json.size(); i++) {
-      values.add(value(json.get(i), at + "[" + i + "]"));
+      try {
+        values.add(value(json.get(i), at));
+      } catch (FilterException _) {
+        // Only a refusal needs the place of its element, whose text costs more than the value.
+        values.add(value(json.get(i), at + "[" + i + "]"));
+      }
     }
     return values;
   }

@@ -1,5 +1,8 @@
 package io.vecraft.edge.rest;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.primitives.Bytes;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.netty.channel.ChannelHandlerContext;
@@ -40,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use.
  */
 public final class DirectPath {
+  private static final byte[] FILTER_NAME = "\"filter".getBytes(ISO_8859_1);
+  private static final Pattern FILTER = Pattern.compile("\"filters?\"\\s*:\\s*(\\{\\s*)?\"");
+
   private static final int BODY_BYTES_MAX = 64 << 10;
 
   /** A target that Armeria would not change, as it does escapes and dots. */
@@ -141,7 +147,7 @@ public final class DirectPath {
   /** The answer to a request of a {@link #route}; empty if it has to take the general path. */
   Optional<Answer> answer(
       Router.Match match, RequestHeaders headers, InetAddress client, byte[] body, Claim claim) {
-    if (!undecorated.test(headers) || RestCall.isCompressed(headers)) {
+    if (!undecorated.test(headers) || RestCall.isCompressed(headers) || hasFilter(body)) {
       return Optional.empty();
     }
     var handler = (Route.Handler.Staged) match.route().handler();
@@ -151,6 +157,15 @@ public final class DirectPath {
       answered.run();
     }
     return answer;
+  }
+
+  /** A search with a filter is never answered at once, and would be parsed twice. */
+  private static boolean hasFilter(byte[] body) {
+    int at = Bytes.indexOf(body, FILTER_NAME);
+    return at >= 0
+        && FILTER
+            .matcher(new String(body, at, Math.min(32, body.length - at), ISO_8859_1))
+            .lookingAt();
   }
 
   /** The value of the header {@code Date}. */

@@ -36,6 +36,7 @@ public final class ShardSearch {
 
   private static final String GRAPH = "graph";
   private static final int SHORT_SCAN_MAX = 16_384;
+  private static final double SHORT_WALK_SHARE_MIN = 0.5;
   private static final int NONE = VersionTable.NONE;
 
   private static final int CHECKS_PER_LOOK_AT_THE_CLOCK = 256;
@@ -54,6 +55,7 @@ public final class ShardSearch {
   private final long stamp;
   private final Deadline deadline;
   private int checks;
+  private Runnable beforeLongWork = () -> {};
 
   /** The hits that are wanted. */
   private int k;
@@ -130,15 +132,18 @@ public final class ShardSearch {
     if (narrowing.isPresent()) {
       return filtered(index.get(), narrowing.get(), "graph_filtered");
     }
-    return SearchPlanner.areManyEnded(vectors.visibleShare(stamp))
+    double visible = vectors.visibleShare(stamp);
+    if (visible < SHORT_WALK_SHARE_MIN && visible * vectors.size() > SHORT_SCAN_MAX) {
+      beforeLongWork.run();
+    }
+    return SearchPlanner.areManyEnded(visible)
         ? filtered(index.get(), new Narrowing(state, tenant, Filter.ALL, stamp, deadline), GRAPH)
         : unfiltered(index.get());
   }
 
-  /** Whether a search without a filter may have to scan many vectors, to avoid ended ones. */
-  public boolean mayScanLong() {
-    return vectors.size() > SHORT_SCAN_MAX
-        && SearchPlanner.areManyEnded(vectors.visibleShare(stamp));
+  /** Runs a check before a search without a filter does long work to avoid ended vectors. */
+  public void beforeLongWork(Runnable check) {
+    beforeLongWork = check;
   }
 
   private Found unfiltered(VectorIndex index) {
@@ -226,6 +231,9 @@ public final class ShardSearch {
 
   private Found scanMatching(VectorIndex index, Narrowing narrowing, long visited) {
     long possible = narrowing.possible().getLongCardinality();
+    if (tenant.isEmpty() && Math.min(index.size(), vectorsOf(possible)) > SHORT_SCAN_MAX) {
+      beforeLongWork.run();
+    }
     if (SearchPlanner.areFewVectors(index.size(), possible)) {
       IntIterator all = IntIterator.range(0, index.size());
       return scan(index, all, new CountedMatches(narrowing), visited);

@@ -273,9 +273,7 @@ final class VectorTasks {
     float[] query = dense(vectors, task.getQuery());
     int limit = task.getLimit();
     var search = new ShardSearch(state, tenant, vectors, task, query, asOf, deadline);
-    if (work.applies() && search.mayScanLong()) {
-      work.requireNone();
-    }
+    search.beforeLongWork(work::requireNone);
     long visited = 0;
     for (int k = limit; k < VectorIndex.K_MAX; k = wider(k, limit)) {
       ShardSearch.Found found = search.find(filter, k);
