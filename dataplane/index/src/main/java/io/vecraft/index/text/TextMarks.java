@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Heading;
 import org.commonmark.node.Node;
 import org.commonmark.node.SourceSpan;
@@ -15,6 +16,9 @@ import org.commonmark.parser.SourceLines;
 final class TextMarks {
   private static final int HEADING_CHARS = 200;
   private static final int HEADER_CHARS = 1_000;
+
+  private static final int PART_LINES = 10_000;
+  private static final int DEPTH_MAX = 16;
 
   /** A title and notes may stand above the header of a table. */
   private static final int HEADER_ROWS = 10;
@@ -38,6 +42,9 @@ final class TextMarks {
   private final String text;
   private final List<Mark> marks = new ArrayList<>();
 
+  /** The place in the text at which the input of the parser begins. */
+  private int offset;
+
   private TextMarks(String text) {
     this.text = text;
   }
@@ -54,27 +61,65 @@ final class TextMarks {
     return found.marks;
   }
 
+  /** The parser keeps objects for each line, so it gets a long text in parts. */
   private void readMarkdown() {
-    // CommonMark would take front matter for a heading, and a page may begin with one.
+    Parser parser =
+        Parser.builder()
+            .includeSourceSpans(IncludeSourceSpans.BLOCKS_AND_INLINES)
+            .maxOpenBlockParsers(DEPTH_MAX)
+            // Only the blocks matter, so their content is not parsed.
+            .inlineParserFactory(_ -> this::readBlock)
+            .build();
+    // CommonMark would take front matter for a heading.
     Matcher front = FRONT_MATTER.matcher(text);
-    String blank = front.lookingAt() ? " ".repeat(front.end() - 1) + "\n" : "";
-    Parser.builder()
-        .includeSourceSpans(IncludeSourceSpans.BLOCKS_AND_INLINES)
-        // Only the blocks matter, so their content is not parsed.
-        .inlineParserFactory(_ -> this::readBlock)
-        .build()
-        .parse(blank + text.substring(blank.length()).replace('\f', '\n'));
+    String openFence = "";
+    for (int start = front.lookingAt() ? front.end() : 0; start < text.length(); ) {
+      int end = endOfPart(start);
+      offset = start - openFence.length();
+      // A page may begin with a heading.
+      Node last =
+          parser.parse(openFence + text.substring(start, end).replace('\f', '\n')).getLastChild();
+      int unfinished =
+          last == null || end == text.length() ? start : lineStart(last.getSourceSpans());
+      if (unfinished > start) {
+        marks.removeIf(mark -> mark.from >= unfinished);
+        openFence = "";
+        start = unfinished;
+      } else {
+        openFence =
+            last instanceof FencedCodeBlock code && code.getClosingFenceLength() == null
+                ? code.getFenceCharacter().repeat(code.getOpeningFenceLength()) + "\n"
+                : "";
+        start = end;
+      }
+    }
+  }
+
+  private int endOfPart(int start) {
+    int at = start;
+    for (int lines = 0; at < text.length() && lines < PART_LINES; at++) {
+      char c = text.charAt(at);
+      lines += c == '\n' || c == '\f' || (c == '\r' && !text.startsWith("\n", at + 1)) ? 1 : 0;
+    }
+    return at;
+  }
+
+  private int lineStart(List<SourceSpan> spans) {
+    return offset + spans.getFirst().getInputIndex() - spans.getFirst().getColumnIndex();
   }
 
   private void readBlock(SourceLines content, Node block) {
-    List<Line> lines = content.getSourceSpans().stream().map(TextMarks::line).toList();
+    List<Line> lines = content.getSourceSpans().stream().map(this::line).toList();
     if (block instanceof Heading) {
-      SourceSpan first =
-          (lines.isEmpty() ? block.getSourceSpans() : content.getSourceSpans()).getFirst();
-      int from = first.getInputIndex() - first.getColumnIndex();
+      int from = lineStart(lines.isEmpty() ? block.getSourceSpans() : content.getSourceSpans());
       int start = lines.isEmpty() ? from : lines.getFirst().start;
       int end = lines.isEmpty() ? from : lines.getLast().end;
       marks.add(new Mark(from, 0, start, atMost(HEADING_CHARS, start, end)));
+      return;
+    }
+    if (!lines.isEmpty() && !marks.isEmpty() && continuesTable(lines.getFirst())) {
+      Mark table = marks.removeLast();
+      marks.add(new Mark(table.from, lines.getLast().end, table.start, table.end));
       return;
     }
     // The readers of files write tables without a delimiter row.
@@ -86,6 +131,12 @@ final class TextMarks {
         return;
       }
     }
+  }
+
+  /** Whether the end of a part has divided the last table before this line. */
+  private boolean continuesTable(Line line) {
+    int end = marks.getLast().to;
+    return end > 0 && line.start - end == (text.startsWith("\r\n", end) ? 2 : 1);
   }
 
   /** The header is the first row in which more than half of the cells are filled. */
@@ -117,7 +168,8 @@ final class TextMarks {
         : end;
   }
 
-  private static Line line(SourceSpan span) {
-    return new Line(span.getInputIndex(), span.getInputIndex() + span.getLength());
+  private Line line(SourceSpan span) {
+    int start = offset + span.getInputIndex();
+    return new Line(start, start + span.getLength());
   }
 }

@@ -189,6 +189,24 @@ class PassageWordsTest {
     }
   }
 
+  @Test
+  void aBlockMayBeLongerThanWhatIsParsedAtOnce() {
+    String text =
+        "# One\n````\n"
+            + "# code\n".repeat(25_000)
+            + "````\n| a | b |\n"
+            + "| 1 | 2 |\n".repeat(25_000)
+            + "\nTwo\n===\n"
+            + "> ".repeat(500)
+            + "deep\n".repeat(200_000)
+            + "# Three";
+    List<TextMarks.Mark> marks = TextMarks.of(text, List.of("markdown"));
+    assertThat(marks)
+        .map(mark -> text.substring(mark.start(), mark.end()))
+        .containsExactly("One", "| a | b |", "Two", "Three");
+    assertThat(marks.get(1).to()).isEqualTo(text.indexOf("\n\nTwo"));
+  }
+
   private static List<String> wordsOf(String text) {
     return Pattern.compile("w\\d+é").matcher(text).results().map(MatchResult::group).toList();
   }
