@@ -1,4 +1,4 @@
-"""Runs every command of recovery.md, cli.md and importing.md as it is written, in order.
+"""Runs every command of the pages on recovery and on the command line as it is written, in order.
 
 A section that has no scene below is followed all the same, and its commands must succeed. A scene
 prepares what the text assumes and checks the results.
@@ -25,7 +25,12 @@ import httpx
 from pages import Command, Reader, sections, text_of
 from program import HOME, Program, Server, until
 
-PAGES = ("operations/recovery.md", "reference/cli.md", "guides/importing.md")
+PAGES = (
+    "operations/recovery.md",
+    "reference/archive.md",
+    "reference/cli.md",
+    "guides/importing.md",
+)
 S3_KEY, S3_SECRET = "docs-test", "docs-test-secret"
 ORIGINAL = {
     "41": {"text": "a letter about the weather", "year": 2025},
@@ -394,7 +399,9 @@ def follow(page: str, session: Session) -> None:
 
 
 def test_recovery(program: Program) -> None:
-    follow("operations/recovery.md", Session(program))
+    session = Session(program)
+    follow("operations/recovery.md", session)
+    follow("reference/archive.md", session)
 
 
 def test_command_line(program: Program) -> None:

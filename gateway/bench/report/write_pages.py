@@ -110,7 +110,34 @@ def summary() -> str:
     if len(both) < 2 or min(row["rounds"] for row in both) < README_ROUNDS_MIN:
         sys.exit(f"folder.json needs {README_ROUNDS_MIN} rounds of vecraft and {PEER}")
     size = "The folder has {files} articles with {passages:,} passages.\n\n"
-    return size.format(**read("folder")["size"]) + by_package(both, FOLDER_TITLES)
+    titles = {name: FOLDER_TITLES[name] for name in ("by words s", "wrong first", "cold script s")}
+    return size.format(**read("folder")["size"]) + by_package(both, titles)
+
+
+def headline() -> str:
+    engines = ("vecraft", "qdrant-edge-py", "pgvector")
+    rows = {row["request"]: row for row in read("live")["live"]}
+    lines = (
+        [name, *(f"{number(rows[name][e])} ({number(rows[name][e + ' recall'])})" for e in engines)]
+        for name in ("no filter", "10% match", "1% match", "search and ten inserts", "newest ten")
+    )
+    kills = read("vanish")["kills"]
+    pause = max(kill[f"{kind} longest_pause_ms"] for kill in kills for kind in ("writes", "reads"))
+    failed = sum(kill["writes failed"] + kill["reads failed"] for kill in kills)
+    restore = max(row["seconds"] for row in read("restores")["restores"])
+    load = read("overload")["loads"][-1]
+    events = [
+        [
+            "a journal leader or a storage node vanishes",
+            f"calls pause for up to {number(pause / 1000)} s, and {failed} fail",
+        ],
+        ["a cluster with 100,000 vectors is restored", f"it answers after {number(restore)} s"],
+        [
+            f"a server gets {load['times']} times the load that it can carry",
+            f"it completes {load['completed % of capacity']:.0f}% of its capacity, and refuses the rest",
+        ],
+    ]
+    return table(["request", *engines], lines) + "\n" + table(["event", "result"], events)
 
 
 def folder() -> str:
@@ -295,7 +322,10 @@ def cluster() -> str:
 
 
 FIGURES: dict[str, Callable[[], str]] = {
-    **{f.__name__: f for f in (machine, summary, ratios, notebook, hybrid, libraries, server)},
+    **{
+        f.__name__: f
+        for f in (machine, summary, headline, ratios, notebook, hybrid, libraries, server)
+    },
     "protocols": lambda: cases(
         "qdrant", "native REST", "Qdrant REST query", "native gRPC", "Qdrant gRPC Query"
     ),

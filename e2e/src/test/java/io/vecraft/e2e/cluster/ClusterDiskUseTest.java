@@ -105,7 +105,7 @@ class ClusterDiskUseTest {
       if (archived) {
         awaitCleaned(rest, last);
         recordBytes = day == 0 ? bytes(archive().toFile()) / RECORDS : recordBytes;
-        // docs/operations/recovery.md, "What the archive keeps".
+        // docs/reference/archive.md, "What the archive keeps".
         assertWithin(archive(), recordBytes * (2 * RECORDS + (WINDOW_DAYS + 4) * WRITTEN_PER_DAY));
       }
       if (day > 0) {

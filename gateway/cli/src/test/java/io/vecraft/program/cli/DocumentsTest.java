@@ -128,17 +128,21 @@ class DocumentsTest {
   }
 
   @Test
-  void everyPackageIsOnTheCodeMap() throws IOException {
+  void everyModuleIsOnTheCodeMapAndEveryPackageIsDescribed() throws IOException {
     String map = Files.readString(ROOT.resolve("docs/development/code-map.md"));
     Set<String> absent = new TreeSet<>();
-    for (String module : List.of("journal", "dataplane", "gateway", "crds", "operator")) {
-      files(ROOT.resolve(module).toFile())
+    for (String top : List.of("journal", "dataplane", "gateway", "crds", "operator")) {
+      files(ROOT.resolve(top).toFile())
           .filter(f -> f.toString().contains("/src/main/java/") && f.toString().endsWith(".java"))
           .map(f -> ROOT.relativize(f.getParent()).toString())
-          .filter(directory -> !map.contains("(../../" + directory))
+          .filter(directory ->
+              !map.contains("(../../" + directory.replaceFirst("/src/main/java/.*", "/"))
+                  || !Files.exists(ROOT.resolve(directory).resolve("package-info.java")))
           .forEach(absent::add);
     }
-    assertThat(absent).as("packages that docs/development/code-map.md does not lead to").isEmpty();
+    assertThat(absent)
+        .as("packages without a description, or whose module the map lacks")
+        .isEmpty();
   }
 
   /** Other suites rename and delete files meanwhile, at which {@link Files#walk} fails. */

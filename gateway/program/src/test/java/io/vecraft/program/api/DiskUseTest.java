@@ -104,7 +104,7 @@ class DiskUseTest {
 
   /**
    * Twice the data, what was written in the window and the four days before it, and all
-   * transactions: see "What the archive keeps" in docs/operations/recovery.md.
+   * transactions: see "What the archive keeps" in docs/reference/archive.md.
    *
    * @param record bytes of a record in the archive
    */
