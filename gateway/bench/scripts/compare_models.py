@@ -63,7 +63,11 @@ def main() -> None:
     ]
     library = importlib.import_module("sentence_transformers")
     reporting.begin(
-        vars(given) | {"texts": len(texts), "sentence-transformers": library.__version__}
+        {
+            "sets": [folder.name for folder in given.sets],
+            "texts": len(texts),
+            "sentence-transformers": library.__version__,
+        }
     )
     with tempfile.TemporaryDirectory() as work, vecraft.connect(Path(work, "data")) as db:
         reporting.add("cosines", *(cosines(db, library, model, texts) for model in MODELS))
