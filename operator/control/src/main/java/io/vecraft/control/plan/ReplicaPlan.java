@@ -337,8 +337,10 @@ public final class ReplicaPlan {
       wanted.put(shard.id, shard.wanted);
       current.put(shard.id, living(shard));
       boolean away = shard.stages.keySet().stream().anyMatch(this::isAway);
+      // A parent that was restored during its split needs a place, or no child is ever built.
       boolean splits =
-          ShardSplits.isSplitting(shard.before) || ShardSplits.isBuilding(shard.before);
+          (ShardSplits.isSplitting(shard.before) && !shard.isUnplaced())
+              || ShardSplits.isBuilding(shard.before);
       if (away || splits || shard.has(ReplicaStage.JOINING) || !shard.reasons.isEmpty()) {
         held.add(shard.id);
       }

@@ -34,7 +34,7 @@ class ReplicaPlanTest {
    * NAME [forced]}; {@code in POOL NAME ...}, before the nodes that it tells of; and {@code wants
    * POOL} of the collection. {@code 0~} is a replica that is still building, {@code 0*} a restored
    * one that is unopened, {@code 0?} the same without a checkpoint, and {@code first} in place of
-   * {@code shard} says that the map is its first.
+   * {@code shard} says that the map is its first. {@code child} adds one of shard 0, not built yet.
    */
   private static String plan(String state) {
     return plan(state, SETTINGS);
@@ -58,6 +58,12 @@ class ReplicaPlanTest {
                   .setStage(ReplicaStage.valueOf(parts[1].toUpperCase(Locale.ROOT))));
         }
         placements.add(shard.setMapVersion(words.getFirst().equals("first") ? 1 : 7).build());
+      } else if (words.getFirst().equals("child")) {
+        int child = placements.size();
+        placements.set(0, placements.getFirst().toBuilder().addChildren(child).build());
+        var shard = ShardPlacement.newBuilder().setShard(child);
+        shard.getOriginBuilder();
+        placements.add(shard.build());
       } else if (words.getFirst().equals("in")) {
         words.subList(2, words.size()).forEach(name -> pools.put(name, words.get(1)));
       } else if (words.getFirst().equals("wants")) {
@@ -120,6 +126,12 @@ class ReplicaPlanTest {
     assertThat(plan("a z here 0?\nb z here\nfirst 0: a=serving"))
         .as("the others wait for its graph")
         .isEmpty();
+  }
+
+  @Test
+  void aShardThatWasRestoredDuringItsSplitIsPlacedToo() {
+    assertThat(plan("a z here 0*\nb z here 0*\nc z here 0*\nshard 0:\nchild\nchild"))
+        .matches("0: \\w=serving \\w=serving");
   }
 
   @Test
