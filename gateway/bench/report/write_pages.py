@@ -126,6 +126,7 @@ def headline() -> str:
     failed = sum(kill["writes failed"] + kill["reads failed"] for kill in kills)
     restore = max(row["seconds"] for row in read("restores")["restores"])
     load = read("overload")["loads"][-1]
+    completed = load["completed % of capacity"]
     events = [
         [
             "a journal leader or a storage node vanishes",
@@ -134,7 +135,7 @@ def headline() -> str:
         ["a cluster with 100,000 vectors is restored", f"it answers after {number(restore)} s"],
         [
             f"a server gets {load['times']} times the load that it can carry",
-            f"it completes {load['completed % of capacity']:.0f}% of its capacity, and refuses the rest",
+            f"it completes {completed:.0f}% of its capacity, and refuses the rest",
         ],
     ]
     return table(["request", *engines], lines) + "\n" + table(["event", "result"], events)
