@@ -59,7 +59,7 @@ def test_words_are_weighed_against_the_vector(faults: vecraft.Collection) -> Non
     nearest = ids(faults.search(AWAY, 3))
     assert ids(faults.search("overheating", 3, vector=AWAY, text_weight=0.1)) == nearest
     with pytest.raises(InvalidArgumentError, match="only words"):
-        faults.search("overheating", text_weight=0.5)
+        faults.search("overheating", text_weight=0.6)
     with pytest.raises(InvalidArgumentError, match="only a vector"):
         faults.search(AWAY, match="all")
     with pytest.raises(InvalidArgumentError, match="0 to 1"):

@@ -293,17 +293,14 @@ final class MetadataSegment {
     if (!isNumber(field, key, edge.key())) {
       return;
     }
-    long[] rows = new long[Bits.WORDS];
-    entries(field, start(field, key), start(field, key + 1), rows);
     if ((field.flags & HAS_INEXACT) == 0) {
-      if (edge.meaning() == Edge.Meaning.MATCH) {
-        or(rows, certain);
-      }
-      if (edge.meaning() == Edge.Meaning.OPEN) {
-        or(rows, possible);
+      if (edge.meaning() != Edge.Meaning.NO_MATCH) {
+        keys(field, key, key + 1, edge.meaning() == Edge.Meaning.MATCH ? certain : possible);
       }
       return;
     }
+    long[] rows = new long[Bits.WORDS];
+    keys(field, key, key + 1, rows);
     long[] inexact = new long[Bits.WORDS];
     orBits(field.atBits + 16L * words, inexact);
     for (int i = 0; i < Bits.WORDS; i++) {
@@ -425,12 +422,6 @@ final class MetadataSegment {
   private void orBits(long at, long[] into) {
     for (int word = 0; word < words; word++) {
       into[firstWord + word] |= data.get(LONG, at + 8L * word);
-    }
-  }
-
-  private static void or(long[] from, long[] into) {
-    for (int i = 0; i < Bits.WORDS; i++) {
-      into[i] |= from[i];
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest rows of the index, as they came: at most {@value #ROWS_MAX} of one block. One thread
@@ -164,12 +165,12 @@ final class Tail {
       if (inRange(query.ranges(), key)) {
         Bits.set(certain, row);
       }
-      Optional<Edge.Meaning> edge = edge(query.edges(), key);
-      if (edge.isPresent()) {
-        if (exact && edge.get() == Edge.Meaning.MATCH) {
+      Edge.Meaning edge = edge(query.edges(), key);
+      if (edge != null) {
+        if (exact && edge == Edge.Meaning.MATCH) {
           Bits.set(certain, row);
         }
-        if (!exact || edge.get() != Edge.Meaning.NO_MATCH) {
+        if (!exact || edge != Edge.Meaning.NO_MATCH) {
           Bits.set(possible, row);
         }
       }
@@ -193,7 +194,7 @@ final class Tail {
     return false;
   }
 
-  private static Optional<Edge.Meaning> edge(List<Edge> edges, long key) {
+  private static Edge.@Nullable Meaning edge(List<Edge> edges, long key) {
     int low = 0;
     int high = edges.size();
     while (low < high) {
@@ -204,10 +205,10 @@ final class Tail {
       } else if (key > edge.key()) {
         low = middle + 1;
       } else {
-        return Optional.of(edge.meaning());
+        return edge.meaning();
       }
     }
-    return Optional.empty();
+    return null;
   }
 
   private static boolean contains(List<LeafQuery.TermRange> ranges, Term term) {
