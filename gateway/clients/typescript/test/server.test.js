@@ -17,7 +17,7 @@ let url;
 
 async function start(port) {
   server = spawn(at("../../../../vecraft"), ["standalone", "--data", data, "--port", port], {
-    stdio: ["ignore", "pipe", "ignore"],
+    stdio: ["ignore", "pipe", "inherit"],
   });
   for await (const line of createInterface(server.stdout)) {
     url = line.match(/ready at (\S+)/)?.[1];
