@@ -9,7 +9,8 @@ BODY = """
 <span style="display: block">fourth</span>fifth
 <div style="display:flex"><b>left</b><b>right</b></div>
 <table><tr><td>1200</td><td>34.5</td></tr></table><select><option>chosen</option></select>
-<svg><text y="20">drawn</text><text y="40">beside</text></svg>
+<svg xmlns="http://www.w3.org/2000/svg"><text y="20">drawn</text>
+<text y="40">beside</text></svg>
 <details open=""><summary>short</summary>
 longer</details><fieldset><legend>frame</legend>inner</fieldset><ruby>base <rt>above</rt></ruby>
 """
