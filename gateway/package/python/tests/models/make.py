@@ -15,7 +15,7 @@ from tokenizers.models import WordLevel
 
 HERE = Path(__file__).parent
 WORDS = ["<s>", "<pad>", "</s>", "<unk>", "cat", "dog", "sees", "the", "bird"]
-# The last is longer than the largest distance that MPNet tells apart.
+# The last is longer than the largest distance that MPNet distinguishes.
 TEXTS = ["cat", "the dog sees the cat", " ".join(WORDS[4 + n * n % 5] for n in range(150))]
 SHAPE = {
     "vocab_size": len(WORDS),
