@@ -72,6 +72,19 @@ final class Scan {
     return nearest.nearest();
   }
 
+  /** The score of each of the vectors. All ordinals must be below {@code size}. */
+  static float[] scores(Scorer scorer, float[] query, int[] ordinals, int size) {
+    for (int ordinal : ordinals) {
+      Objects.checkIndex(ordinal, size);
+    }
+    float[] scores = new float[ordinals.length];
+    scorer.query(query);
+    for (int from = 0; from < ordinals.length; from += BATCH) {
+      scorer.score(ordinals, from, Math.min(ordinals.length, from + BATCH), scores);
+    }
+    return scores;
+  }
+
   /** Vectors that were accepted. */
   long visited() {
     return visited;

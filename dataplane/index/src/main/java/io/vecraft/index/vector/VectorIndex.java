@@ -570,6 +570,21 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     return scan(query, k, ordinals, filter, /* byCodes= */ true);
   }
 
+  /** The exact distance of each of the vectors, in their order. */
+  public float[] distances(float[] query, int[] ordinals) {
+    check(query);
+    Scratch scratch = changes.borrow();
+    try {
+      float[] distances = Scan.scores(scratch.exact, query, ordinals, size);
+      for (int i = 0; i < distances.length; i++) {
+        distances[i] = exact.distance(distances[i]);
+      }
+      return distances;
+    } finally {
+      scratch.giveBack();
+    }
+  }
+
   private SearchResult scan(
       float[] query, int k, IntIterator ordinals, OrdinalFilter filter, boolean byCodes) {
     check(query);

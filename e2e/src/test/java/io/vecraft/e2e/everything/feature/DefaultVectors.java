@@ -77,7 +77,7 @@ public final class DefaultVectors implements Feature {
     return scores;
   }
 
-  private static double score(View view, JsonNode query, JsonNode vector) {
+  static double score(View view, JsonNode query, JsonNode vector) {
     double dot = Ranking.dot(query, vector);
     double squares = Ranking.dot(query, query);
     double ownSquares = Ranking.dot(vector, vector);

@@ -1,5 +1,10 @@
 package io.vecraft.e2e.everything.feature;
 
+import io.vecraft.e2e.everything.model.View;
+import com.google.common.collect.Maps;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -18,6 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Passages implements Feature {
   private static final int SHOWN = 3;
+  private static final int PAGE = 100;
+  private static final double ERROR = 1e-4;
 
   private final AtomicInteger created = new AtomicInteger();
 
@@ -46,6 +53,56 @@ public final class Passages implements Feature {
   @Override
   public void use(Client client) {
     JsonNode query = client.dice().vector(DefaultVectors.DIMENSION);
+    if (client.dice().nextBoolean()) {
+      searchRecords(client, query);
+    } else {
+      searchPassages(client, query, client.dice().nextInt(8) / 10.0);
+    }
+  }
+
+  /** A page that is not full has every text that reaches the cut-off, and each of them once. */
+  private static void searchPassages(Client client, JsonNode query, double cutoff) {
+    client.read(
+        "/search",
+        Api.json(
+            "{'vector':%s,'k':%d,'exact':true,'by_passage':true,'passage_cutoff':%s}",
+            query, PAGE, cutoff),
+        (answer, view) -> {
+          var found = new ArrayList<String>();
+          for (JsonNode hit : answer.get("results")) {
+            String text = hit.at("/passages/0/text").asText();
+            double score = hit.at("/passages/0/score").asDouble();
+            assertThat(passageScores(view, view.records().get(hit.get("id").asText()), query))
+                .hasEntrySatisfying(
+                    text, expected -> assertThat(score).isCloseTo(expected, within(ERROR)));
+            assertThat(score).isGreaterThan(cutoff - ERROR);
+            found.add(text);
+          }
+          assertThat(found).doesNotHaveDuplicates();
+          if (found.size() < PAGE) {
+            for (JsonNode record : view.records().values()) {
+              assertThat(found)
+                  .containsAll(
+                      Maps.filterValues(passageScores(view, record, query), x -> x > cutoff + ERROR)
+                          .keySet());
+            }
+          }
+        });
+  }
+
+  /** The score of each embedded passage of a record, by its text. */
+  private static Map<String, Double> passageScores(View view, JsonNode record, JsonNode query) {
+    String text = record.at("/metadata/text").asText();
+    var scores = new HashMap<String, Double>();
+    for (JsonNode passage : record.path("passages")) {
+      scores.put(
+          text.substring(passage.get("start").asInt(), passage.get("end").asInt()),
+          DefaultVectors.score(view, query, passage.get("vector")));
+    }
+    return scores;
+  }
+
+  private static void searchRecords(Client client, JsonNode query) {
     client.read(
         "/search",
         Api.json(
@@ -68,7 +125,7 @@ public final class Passages implements Feature {
             assertThat(hit.path("passages")).hasSize(isSplit ? 1 : Math.min(SHOWN, stored));
             if (stored > 0) {
               assertThat(hit.at("/passages/0/score").asDouble())
-                  .isCloseTo(hit.get("score").asDouble(), within(1e-4));
+                  .isCloseTo(hit.get("score").asDouble(), within(ERROR));
             }
           }
         });

@@ -146,48 +146,34 @@ final class PassageSearch {
   }
 
   private float distance(int row) {
-    int first = vectors.ordinal(row);
-    int all = vectors.count(row);
     float least = Float.POSITIVE_INFINITY;
-    for (int from = 0, count; from < all; from += count) {
-      count = run(first, from, all);
-      least = Math.min(least, scan(vectors.vector(first, from), count, 1).distances()[0]);
+    for (int from = 0; from < vectors.count(row); from += BATCH) {
+      for (float distance : distances(row, from)) {
+        least = Math.min(least, distance);
+      }
     }
     return CollectionMetric.inRange(metric, least);
   }
 
-  /** How many of a row's passages, from one on, have consecutive vectors. */
-  private int run(int first, int from, int all) {
-    int start = vectors.vector(first, from);
-    int count = 1;
-    while (count < Math.min(BATCH, all - from)
-        && vectors.vector(first, from + count) == start + count) {
-      count++;
-    }
-    return count;
-  }
-
   /** The score of each passage of a row. */
   void score(int row, float[] scores) {
-    int first = vectors.ordinal(row);
-    int all = vectors.count(row);
-    for (int from = 0, count; from < all; from += count) {
-      count = run(first, from, all);
-      int start = vectors.vector(first, from);
-      SearchResult hits = scan(start, count, count);
-      for (int i = 0; i < hits.size(); i++) {
-        scores[from + hits.ordinals()[i] - start] = score(hits.distances()[i]);
+    for (int at = 0; at < vectors.count(row); ) {
+      for (float distance : distances(row, at)) {
+        scores[at++] = score(distance);
       }
     }
   }
 
-  private SearchResult scan(int first, int count, int k) {
+  /** The distances of one batch of a row's passages. */
+  private float[] distances(int row, int from) {
+    int first = vectors.ordinal(row);
+    int[] ordinals = new int[Math.min(BATCH, vectors.count(row) - from)];
     deadline.check("comparing passages");
-    work.spend((long) WorkLimit.COMPARISON * count);
-    return vectors
-        .index()
-        .orElseThrow()
-        .scan(query, k, IntIterator.range(first, first + count), OrdinalFilter.ALL);
+    work.spend((long) WorkLimit.COMPARISON * ordinals.length);
+    for (int i = 0; i < ordinals.length; i++) {
+      ordinals[i] = vectors.vector(first, from + i);
+    }
+    return vectors.index().orElseThrow().distances(query, ordinals);
   }
 
   private float score(float distance) {
