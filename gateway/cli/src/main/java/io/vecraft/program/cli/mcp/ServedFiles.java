@@ -54,12 +54,18 @@ final class ServedFiles implements StdioBridge.Server, AutoCloseable {
         Thread.sleep(RETRY);
       }
       FollowedFolder next = opening.open(Optional.of(model));
-      if (next.awaitFirstRun()) {
-        replace(next);
-      } else {
-        next.close();
+      boolean isRead = false;
+      try {
+        isRead = next.awaitFirstRun();
+      } finally {
+        if (!isRead) {
+          next.close();
+        }
+      }
+      if (!isRead) {
         throw new IOException("the folder could not be read for it");
       }
+      replace(next);
     } catch (IOException | RuntimeException e) {
       report(e);
     } catch (InterruptedException _) {
