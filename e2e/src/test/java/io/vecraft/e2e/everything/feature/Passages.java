@@ -1,10 +1,5 @@
 package io.vecraft.e2e.everything.feature;
 
-import io.vecraft.e2e.everything.model.View;
-import com.google.common.collect.Maps;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -15,6 +10,10 @@ import io.vecraft.e2e.everything.Client;
 import io.vecraft.e2e.everything.Dice;
 import io.vecraft.e2e.everything.Feature;
 import io.vecraft.e2e.everything.model.Change;
+import io.vecraft.e2e.everything.model.View;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -60,7 +59,7 @@ public final class Passages implements Feature {
     }
   }
 
-  /** A page that is not full has every text that reaches the cut-off, and each of them once. */
+  /** Each text comes once. Without a model, the cut-off has no effect. */
   private static void searchPassages(Client client, JsonNode query, double cutoff) {
     client.read(
         "/search",
@@ -68,26 +67,30 @@ public final class Passages implements Feature {
             "{'vector':%s,'k':%d,'exact':true,'by_passage':true,'passage_cutoff':%s}",
             query, PAGE, cutoff),
         (answer, view) -> {
-          var found = new ArrayList<String>();
-          for (JsonNode hit : answer.get("results")) {
-            String text = hit.at("/passages/0/text").asText();
-            double score = hit.at("/passages/0/score").asDouble();
-            assertThat(passageScores(view, view.records().get(hit.get("id").asText()), query))
-                .hasEntrySatisfying(
-                    text, expected -> assertThat(score).isCloseTo(expected, within(ERROR)));
-            assertThat(score).isGreaterThan(cutoff - ERROR);
-            found.add(text);
+          JsonNode hits = answer.get("results");
+          List<String> texts = hits.valueStream().map(Passages::text).toList();
+          assertThat(texts).doesNotHaveDuplicates();
+          for (JsonNode hit : hits) {
+            JsonNode record = view.records().get(hit.get("id").asText());
+            assertThat(record.at("/metadata/text").asText()).contains(text(hit));
+            if (view.table().definition().has("embedding")) {
+              assertThat(hit.at("/passages/0/score").asDouble())
+                  .isCloseTo(passageScores(view, record, query).get(text(hit)), within(ERROR))
+                  .isGreaterThan(cutoff - ERROR);
+            }
           }
-          assertThat(found).doesNotHaveDuplicates();
-          if (found.size() < PAGE) {
+          if (hits.size() < PAGE) {
             for (JsonNode record : view.records().values()) {
-              assertThat(found)
-                  .containsAll(
-                      Maps.filterValues(passageScores(view, record, query), x -> x > cutoff + ERROR)
-                          .keySet());
+              Map<String, Double> scores = passageScores(view, record, query);
+              scores.values().removeIf(score -> score < cutoff + ERROR);
+              assertThat(scores.keySet()).isSubsetOf(texts);
             }
           }
         });
+  }
+
+  private static String text(JsonNode hit) {
+    return hit.at("/passages/0/text").asText();
   }
 
   /** The score of each embedded passage of a record, by its text. */

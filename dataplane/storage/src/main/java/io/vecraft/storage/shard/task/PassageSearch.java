@@ -2,9 +2,7 @@ package io.vecraft.storage.shard.task;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
-import io.vecraft.index.vector.IntIterator;
 import io.vecraft.index.vector.Metric;
-import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.storage.NearestTask;
