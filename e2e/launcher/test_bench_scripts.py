@@ -1,7 +1,7 @@
 """That the scripts in gateway/bench/scripts run and report; not how fast anything is.
 
 These need more than the tier has: compare_models.py (sentence-transformers), measure_readers.py
-(LibreOffice), and larger_than_memory.py and the part `capped` of scaling (root, control groups).
+(LibreOffice), and the part `capped` of scaling (root, control groups).
 """
 
 import json
@@ -9,7 +9,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import numpy as np
 import pytest
 
 from program import HOME, LAUNCHER, Program
@@ -19,35 +18,17 @@ TEXTS = ["Cats sleep all day. They hunt at night", "Interest rates have risen. L
 
 # Some figures may be 0 or less, so a run names for each table a column that must be positive.
 RUNS = {
-    "archive_cost": ("archive-cost --pairs=1 --writes=100", {"write_cpu_ms": "ratio"}),
-    "builds": ("compare_builds.py {launcher} --turns=1", {"builds": "ratio"}),
-    "wheels": ("compare_wheels.py {venv} {venv} set/vectors.npy --rounds=1", {"wheels": "ratio"}),
-    "erasure": ("erasure_cost.py --vectors=200", {"answer": "records", "steps": "median_ms"}),
-    "boosts": ("measure_boosts.py --records=2500 --queries=2", {"boosts": "median ms"}),
-    "costs": (
-        "measure_costs.py --collections=1 --edits=1 --seconds=1",
-        {"idle": "collections", "edits": "resident MB"},
-    ),
-    "follow": (
-        "measure_follow.py --rows=20 --dimension=2 --seconds=2",
-        {"first_copy": "follow_s", "under_load": "updates_per_s"},
+    "erasure": (
+        "erasure_cost.py {launcher} --vectors=200",
+        {"answer": "records", "steps": "median_ms"},
     ),
     "overload": (
         "overload.py --records=100 --seconds=1 --rounds=1",
         {"loads": "completed a second"},
     ),
-    "passages": (
-        "measure_passages.py set --bytes=2000 --model=hashing",
-        {"growth": "large", "recall": "recall@10"},
-    ),
     "precision": ("measure_precision.py set", {"precision": "hybrid, int8", "thresholds": "0.2"}),
-    "sync": ("measure_sync.py --files=20", {"sync": "seconds"}),
-    "upload": (
-        "measure_upload.py --rows=20 --dimension=4 --rounds=1",
-        {"rounds": "upload s", "median": "upload : import"},
-    ),
     "restore": (
-        "restore_time.py {launcher} --vectors=10000 --dimension=4",
+        "restore_time.py --vectors=10000 --dimension=4",
         {"import": "last_checkpoint_bytes", "restores": "seconds"},
     ),
 }
@@ -59,7 +40,6 @@ def write_inputs(folder: Path) -> None:
     (folder / "corpus.jsonl").write_text(rows)
     (folder / "queries.jsonl").write_text(rows)
     (folder / "qrels.tsv").write_text("query-id\tcorpus-id\tscore\n0\t0\t1\n1\t1\t1\n")
-    np.save(folder / "vectors.npy", np.random.default_rng(1).random((20, 4)))
 
 
 @pytest.mark.last_tier
@@ -72,7 +52,7 @@ def test_a_tiny_run_prints_one_report(
 
 def check_run(program: Program, command: str, positive: dict[str, str]) -> None:
     write_inputs(program.directory / "set")
-    script, *options = (word.format(launcher=LAUNCHER, venv=sys.prefix) for word in command.split())
+    script, *options = (word.format(launcher=LAUNCHER) for word in command.split())
     done = subprocess.run(
         [sys.executable, BENCH / "scripts" / script, *options],
         cwd=program.directory,

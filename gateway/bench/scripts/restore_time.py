@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""Compares a restore from archived checkpoints with that of another build, which has none.
+"""Compares a restore from archived checkpoints with one that has to build the graph.
 
-  restore_time.py LAUNCHER [--vectors N] [--dimension N]
+  restore_time.py [--vectors N] [--dimension N]
 
 Imports uniform random vectors into a single node with default settings. Its archive is restored
-three times: by this build, by the other one, and by this one with all checkpoints damaged or
-deleted. Each is timed until all vectors are in the graph and a search has answered.
-Ends with 1 if a goal is missed.
+twice: as it is, and with all checkpoints damaged or deleted. Each restore is timed until all
+vectors are in the graph and a search has answered. Ends with 1 if a goal is missed.
 """
 
 import argparse
@@ -116,22 +115,20 @@ def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("launcher", type=pathlib.Path)
     parser.add_argument("--vectors", type=int, default=1_000_000)
     parser.add_argument("--dimension", type=int, default=16)
     options = parser.parse_args()
     if options.vectors < 10_000:
         parser.error("a shard with fewer than 10000 vectors gets no archived checkpoint")
     reporting.begin(vars(options))
-    other_build = options.launcher.absolute()
     with tempfile.TemporaryDirectory() as directory:
         work = pathlib.Path(directory)
         source = f"--from={work}/archive"
 
-        def restore(step: str, launcher: pathlib.Path) -> dict[str, Any]:
+        def restore(step: str) -> dict[str, Any]:
             began = time.monotonic()
-            printed = run(launcher, "snapshot", "restore", source, f"--data={work / step}")
-            with server(launcher, work / step) as client:
+            printed = run(LAUNCHER, "snapshot", "restore", source, f"--data={work / step}")
+            with server(LAUNCHER, work / step) as client:
                 at_start = client.call("GET", DOCS)["shard_states"][0]["indexed_vectors"]
                 await_graph(client, options.vectors)
                 query = {"vector": [1] * options.dimension, "k": 10, "consistency_level": "strong"}
@@ -146,14 +143,13 @@ def main() -> int:
                 )
 
         original = fill(work, options.vectors, options.dimension)
-        run(other_build, "snapshot", "verify", source)
-        this, other = restore("this", LAUNCHER), restore("other", other_build)
+        this = restore("whole")
         damage(work / "archive")
-        damaged = restore("damaged", LAUNCHER)
+        damaged = restore("damaged")
     linked = max(original["left_to_link"], this["linked_after_start"])
     goals = dict(
-        quarter_of_the_time=4 * this["seconds"] <= other["seconds"],
-        equal_checksums=len({one["checksum"] for one in (original, this, other, damaged)}) == 1,
+        quarter_of_the_time=4 * this["seconds"] <= damaged["seconds"],
+        equal_checksums=len({one["checksum"] for one in (original, this, damaged)}) == 1,
         quarter_linked=this["from_checkpoint"] and 4 * linked < options.vectors,
         five_times_uploaded=original["uploaded_ratio"] < 5,
     )

@@ -124,7 +124,6 @@ class Run:
     def filters(self) -> None:
         count = int(self.exists.sum())
         nothing = Condition("below", "percent", 0)
-        self.searches(EMPTY_SEARCH, lambda: nothing)
         self.searches("no filter")
         for percent in (50, 10, 5, 1):
             self.searches(
@@ -142,6 +141,8 @@ class Run:
             "undeclared field, 20 matches",
             lambda: Condition("any", "source", [f"d{self.dice.randrange(count // 20)}"]),
         )
+        # Right after the import it would cost more, and subtracting it would flatter a JVM.
+        self.searches(EMPTY_SEARCH, lambda: nothing)
         half = Condition("below", "percent", 50)
         kinds = collections.Counter(one["kind"] for one in self.metadata[:count])
         self.exactly(EMPTY_COUNT, lambda: self.database.count(nothing), 0)
