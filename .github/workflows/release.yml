@@ -1,4 +1,4 @@
-# A tag such as v0.5.0 builds the release on each platform, and publishes it once every file has been tried.
+# A tag such as v0.6.0 builds the release on each platform, and publishes it once every file has been tried.
 name: release
 
 on:
@@ -23,6 +23,8 @@ jobs:
         with: {distribution: temurin, java-version: "25"}
       - uses: actions/setup-python@v5
         with: {python-version: "3.12"}
+      - uses: actions/setup-node@v4
+        with: {node-version: "22"}
       - uses: azure/setup-helm@v4
       - run: VECRAFT_REPOSITORY=$(echo "ghcr.io/$GITHUB_REPOSITORY" | tr '[:upper:]' '[:lower:]') ./vecraft package release
       - run: gateway/package/try-release
