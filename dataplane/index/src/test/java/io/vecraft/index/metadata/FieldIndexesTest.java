@@ -8,7 +8,11 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.index.filter.GeoArea;
 import io.vecraft.index.filter.GeoPoint;
 import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.index.memory.StoredFile;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.roaringbitmap.RoaringBitmap;
 
 class FieldIndexesTest implements IndexedRows {
@@ -27,8 +33,7 @@ class FieldIndexesTest implements IndexedRows {
   private final Random random = new Random(Long.getLong("vecraft.seed", 1));
   private final List<byte[]> rows = new CopyOnWriteArrayList<>();
   private final AtomicLong reads = new AtomicLong();
-  private final FieldIndexes indexes =
-      new FieldIndexes(this, MetadataSchema.EMPTY, Optional.empty());
+  private FieldIndexes indexes = new FieldIndexes(this, MetadataSchema.EMPTY, Optional.empty());
   private long bytes = Long.MAX_VALUE;
 
   @Override
@@ -87,6 +92,44 @@ class FieldIndexesTest implements IndexedRows {
         assertThat(found.possible().getCardinality()).isEqualTo(rows.size() / 100);
       }
     }
+  }
+
+  /** The resource is what 973b5b29 stored for these rows, without the list and the long term. */
+  @Test
+  void whatAReleaseLeftOutOfItsCheckpointIsIndexedOnce(@TempDir Path directory) throws IOException {
+    var schema = MetadataSchema.of(Map.of("a", "integer", "k", "keyword"));
+    String term = "y".repeat(300);
+    Stream.of(
+            "{\"a\":" + IntStream.range(0, 100).boxed().toList() + "}",
+            "{\"k\":\"" + term + "\"}",
+            "{\"a\":100,\"k\":\"x\"}")
+        .forEach(metadata -> rows.add(metadata.getBytes(StandardCharsets.UTF_8)));
+    var file = new StoredFile("released.rows", 1_248, -786_358_896);
+    try (var stored = getClass().getResourceAsStream(file.name())) {
+      Files.copy(stored, directory.resolve(file.name()));
+    }
+    indexes = reopened(directory, List.of(file), schema);
+    List<String> filters = List.of("a = 99", "k = '" + term + "'");
+    for (int row = 0; row < filters.size(); row++) {
+      assertThat(plan(filters.get(row)).possible().toArray()).containsExactly(row);
+      assertThat(plan(filters.get(row)).exact()).isFalse();
+    }
+    assertThat(indexes.isBehind()).isTrue();
+
+    build();
+    indexes =
+        reopened(directory, indexes.declared().orElseThrow().cut().write(directory, 2), schema);
+    assertThat(indexes.isBehind()).isFalse();
+    for (int row = 0; row < filters.size(); row++) {
+      assertThat(plan(filters.get(row)).certain().toArray()).containsExactly(row);
+      assertThat(plan(filters.get(row)).exact()).isTrue();
+    }
+  }
+
+  private FieldIndexes reopened(Path directory, List<StoredFile> files, MetadataSchema schema)
+      throws IOException {
+    return new FieldIndexes(
+        this, schema, Optional.of(MetadataIndex.open(directory, files, schema)));
   }
 
   @Test
