@@ -1,4 +1,9 @@
-"""What every answer of the API must be, beside what its OpenAPI document says."""
+"""What every answer of the API must be, beside what its OpenAPI document says.
+
+No answer is 500 or 501, and 503 and 504 come only with a code of the closed list. Every error has
+the shape, the status of its code and the id of its request, and shows nothing of the program's
+internals.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,10 @@
     check_api.py PROGRAM                 the names of all versions, and the clients of the newest
     check_api.py PROGRAM --names         only the names
     check_api.py PROGRAM VERSION...      the clients of these
+
+Tests that reach no server are deselected. A test that asserts a result which was corrected since is
+listed with the reason in api/VERSION/corrected.txt, and no other may fail. No name may be missing,
+and no call may require more than it did.
 """
 
 from __future__ import annotations

@@ -1,6 +1,11 @@
 """Opens the data directories of released versions with today's program and compares everything.
 
     check_data.py PROGRAM [VERSION...]      all versions of data/ by default
+
+The directories are of a stopped and of a killed server. Repeated requests must have their first
+outcome, and interrupted imports are resumed. More is written, and all of it is compared after a
+restart with a clock one year ahead, and after a replay of the journal alone. The release's archive
+is verified, restored and continued.
 """
 
 from __future__ import annotations
