@@ -13,7 +13,7 @@ if len(sys.argv) != 3 or not Path(sys.argv[1]).is_dir():
 folder, words = sys.argv[1:]
 
 db = vecraft.connect(Path(folder, ".vecraft"))
-docs = db.create_collection("docs", embedding="Xenova/all-MiniLM-L6-v2")
+docs = db.create_collection("docs", embedding="english")
 print(docs.sync(folder, source="files"), file=sys.stderr)
 for hit in docs.search(words, k=5):
     print(f"{hit.metadata['path']}, {hit.passages[0]}\n")
