@@ -11,13 +11,11 @@ from program import LAUNCHER
 from test_bench_scripts import check_run
 
 RUNS = {
-    "archive_lag": ("archive-lag --seconds=10", {"lag": "records_per_s"}),
     "failover": ("failover --rounds=1", {"kills": "ready_ms"}),
     "scaling": (
         "scaling --only entries transactions --calls=5",
         {"entries": "entries", "transactions": "bytes pulled"},
     ),
-    "writes": ("compare_writes.py {launcher} --turns=1 --writes=100", {"writes": "ratio"}),
 }
 
 

@@ -1,7 +1,7 @@
 """Writes the figures of the reports in this folder into the manual and the README.
 
 The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. A report is of the
-commit in `NAME.commit`, or else of that in `commit`. A place whose report is missing says so.
+commit in `NAME.commit`.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ HOME = HERE.parents[2]
 PAGES = (HOME / "docs/reference/benchmarks.md", HOME / "README.md")
 PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 PEER = "qdrant-edge-py"
+LIVE_ENGINES = ("vecraft", PEER, "pgvector")
 README_ROUNDS_MIN = 3
 FOLDER_TITLES = {
     "by words s": "the folder can be searched after, s",
@@ -29,7 +30,36 @@ FOLDER_TITLES = {
     "later script s": "first answer of a later script, s",
     "cold script s": "first answer with no server running, s",
     "peak MiB": "peak memory of the first script and its server, MiB",
-    "lingering MiB": "memory of the server that waits for the next script, MiB",
+}
+#: What makes each report. The scripts are in gateway/bench/scripts.
+COMMANDS = {
+    "live": "vecraft bench live --postgres URL --embeddings FILE",
+    "vanish": "failover --vanish --pause-ms 200 --rounds 2",
+    "restores": "restore_history.py",
+    "checkpoints": "restore_time.py",
+    "overload": "overload.py",
+    "erasure": "erasure_cost.py LAUNCHER_OF_0.5.0",
+    "scaling": "scaling --calls 300",
+    "folder": "vecraft bench folder COVID_QA --rounds 3"
+    " --once qdrant-edge-py:int8,fastembed,lancedb,chromadb",
+    "cluster": "vecraft bench cluster --opensearch DIR --embeddings FILE",
+    "matrix": "vecraft bench matrix --divisor 1 --seconds 12",
+    "models": "compare_models.py SET...",
+    "precision": "measure_precision.py SET...",
+    "scifact": "measure_precision.py SCIFACT",
+    "multilingual": "measure_precision.py SET... --model multilingual",
+    "relevance": "vecraft bench relevance CISI",
+    "readers": "measure_readers.py WORK FOLDER...",
+    "notebook": "vecraft bench --only notebook --embeddings FILE --peers qdrant-edge-py"
+    " --once chromadb,lancedb",
+    "hybrid": "vecraft bench hybrid --texts SCIFACT/corpus.jsonl --documents 20000 --dimension 384"
+    " --queries 500 --peers qdrant-edge-py:sparse --once zvec --rounds 3",
+    "libraries": "vecraft bench --only hnswlib,protocol --embeddings FILE --peers hnswlib,rabitqlib"
+    " --only-default",
+    "qdrant": "vecraft bench qdrant",
+    "access": "vecraft bench access --seconds 60",
+    "text": "vecraft bench text",
+    "journal": "vecraft bench --only journal",
 }
 
 Row = dict[str, Any]
@@ -48,9 +78,9 @@ def number(value: float) -> str:
     return f"{value:,}" if isinstance(value, int) else f"{float(f'{value:.3g}'):,g}"
 
 
-def table(header: Sequence[str], lines: Iterable[Line]) -> str:
+def table(header: Sequence[str], lines: Iterable[Line], alignment: str = "---:") -> str:
     cells = [[cell if isinstance(cell, str) else number(cell) for cell in line] for line in lines]
-    rule = "|---" + "|---:" * (len(header) - 1) + "|\n"
+    rule = "|---" + f"|{alignment}" * (len(header) - 1) + "|\n"
     first, *others = (f"| {' | '.join(line)} |\n" for line in [header, *cells])
     return first + rule + "".join(others)
 
@@ -65,35 +95,18 @@ def where(rows: Iterable[Row], wanted: Row) -> list[Row]:
 
 def by_package(rows: list[Row], titles: dict[str, str]) -> str:
     """Has a column for each database, because there are more figures than databases."""
-
-    def cell(row: Row, name: str) -> str:
-        if name not in row:
-            return "failed"
-        return f"{row[name]:.4f}" if name == "recall" else number(row[name])
-
-    lines = ([title, *(cell(row, name) for row in rows)] for name, title in titles.items())
+    lines = ([title, *(row.get(name, "failed") for row in rows)] for name, title in titles.items())
     return table(["", *(f"{row['package']} {row['version']}" for row in rows)], lines)
 
 
-def commit_of(report: str) -> str:
-    own = HERE / f"{report}.commit"
-    return (own if own.exists() else HERE / "commit").read_text().strip()
-
-
-def origin(report: str) -> str:
-    known = read(report)["machine"]
-    return (
-        f"commit {commit_of(report)}, on {known['cores']} cores of an {known['cpu']} with "
-        f"{known['memory_mib'] / 1024:.0f} GiB and Java {known['java']}"
+def reports() -> str:
+    if unknown := {file.stem for file in HERE.glob("*.json")} - COMMANDS.keys():
+        sys.exit(f"no command is named for {sorted(unknown)}")
+    lines = (
+        [name, (HERE / f"{name}.commit").read_text().strip(), f"`{command}`"]
+        for name, command in COMMANDS.items()
     )
-
-
-def machine() -> str:
-    return f"Unless a section names its commit, it is of {origin('journal')}.\n"
-
-
-def caption(report: str) -> str:
-    return f"These figures are of {origin(report)}.\n\n"
+    return table(["report", "commit", "command"], lines, "---")
 
 
 def ours_and_peer() -> tuple[Row, Row]:
@@ -114,13 +127,32 @@ def summary() -> str:
     return size.format(**read("folder")["size"]) + by_package(both, titles)
 
 
-def headline() -> str:
-    engines = ("vecraft", "qdrant-edge-py", "pgvector")
-    rows = {row["request"]: row for row in read("live")["live"]}
+def with_recall(row: Row) -> Line:
+    def cell(engine: str) -> str:
+        recall = row[f"{engine} recall"]
+        return number(row[engine]) + ("" if recall in ("", 1) else f" ({number(recall)})")
+
+    return [row["request"], *map(cell, LIVE_ENGINES)]
+
+
+def live() -> str:
+    lines = ([*with_recall(row), row["to the better peer"]] for row in read("live")["live"])
+    return table(["request", *LIVE_ENGINES, "ratio"], lines)
+
+
+def goals() -> str:
+    """A goal is not measured, so it is not rounded."""
     lines = (
-        [name, *(f"{number(rows[name][e])} ({number(rows[name][e + ' recall'])})" for e in engines)]
-        for name in ("no filter", "10% match", "1% match", "search and ten inserts", "newest ten")
+        [row["comparison"], row["result"], "" if row["goal"] == "" else f"{row['goal']:,g}"]
+        for row in read("live")["goals"]
     )
+    return table(["comparison", "result", "goal"], lines)
+
+
+def headline() -> str:
+    rows = {row["request"]: row for row in read("live")["live"]}
+    names = ("no filter", "10% match", "1% match", "search and ten inserts", "newest ten")
+    lines = (with_recall(rows[name]) for name in names)
     kills = read("vanish")["kills"]
     pause = max(kill[f"{kind} longest_pause_ms"] for kill in kills for kind in ("writes", "reads"))
     failed = sum(kill["writes failed"] + kill["reads failed"] for kill in kills)
@@ -138,24 +170,18 @@ def headline() -> str:
             f"it completes {completed:.0f}% of its capacity, and refuses the rest",
         ],
     ]
-    return table(["request", *engines], lines) + "\n" + table(["event", "result"], events)
-
-
-def folder() -> str:
-    titles = (
-        {"rounds": "rounds"}
-        | FOLDER_TITLES
-        | {
-            "P99 ms": "a question right after the sync, P99 ms",
-        }
-    )
-    return caption("folder") + by_package(read("folder")["folder"], titles)
+    return table(["request", *LIVE_ENGINES], lines) + "\n" + table(["event", "result"], events)
 
 
 def whole(report: str, *names: str) -> str:
     """Tables of a report with all their columns."""
-    tables = [columns(rows, *rows[0]) for rows in map(read(report).__getitem__, names)]
-    return "\n".join([f"These figures are of commit {commit_of(report)}.\n", *tables])
+    return "\n".join(columns(rows, *rows[0]) for rows in map(read(report).__getitem__, names))
+
+
+def precision() -> str:
+    names = ("precision", "scifact", "multilingual")
+    rows = [row for name in names for row in read(name)["precision"]]
+    return columns(rows, *rows[0])
 
 
 def python_ratios() -> Iterator[Line]:
@@ -166,11 +192,6 @@ def python_ratios() -> Iterator[Line]:
         ("one query from Python, warm server, P50", "P50 ms"),
     ):
         yield what, PEER, ours[figure] / peer[figure]
-    yield (
-        "first 100 queries of a script, lingering server",
-        "later ones",
-        ours["next first : later"],
-    )
     (best,) = where(read("notebook")["notebook_ratios"], {"figure": "indexed s"})
     yield "import, until all is indexed", best["best peer"], best["vecraft : peer"]
 
@@ -197,74 +218,41 @@ def library_ratios() -> Iterator[Line]:
 
 def protocol_ratios() -> Iterator[Line]:
     micros = {row["case"]: row["cpu us"] for row in read("qdrant")["qdrant"]}
-    yield "processor time of a gRPC search", "REST", micros["native gRPC"] / micros["native REST"]
+    for case in ("native gRPC", "Qdrant REST query"):
+        yield f"a search by {case}", "native REST", micros[case] / micros["native REST"]
+
+
+def part_ratios() -> Iterator[Line]:
+    for row in where(read("text")["text_queries"], {"k": 10, "words": 3}):
+        yield f"a query of three words, {row['documents']}", "Lucene", row["vecraft : lucene"]
+    for row in where(read("text")["text_writes"], {"documents": "new"}):
+        yield "indexing a text", "Lucene", row["vecraft : lucene"]
+    for row in where(read("journal")["journal"], {"record bytes": 512, "batch": 1}):
+        yield "appends/s of the journal", "writing and syncing a file", row["journal : plain"]
 
 
 def ratios() -> str:
-    parts = {
-        "notebook": python_ratios,
-        "hybrid": hybrid_ratios,
-        "libraries": library_ratios,
-        "qdrant": protocol_ratios,
-    }
-    measured = [name for name in parts if (HERE / f"{name}.json").exists()]
-    if not measured:
-        raise FileNotFoundError
-    lines = ([*line, commit_of(name)] for name in measured for line in parts[name]())
-    return table(["Vecraft", "against", "ratio", "commit"], lines)
+    parts = (python_ratios, hybrid_ratios, library_ratios, protocol_ratios, part_ratios)
+    return table(["Vecraft", "against", "ratio"], (line for part in parts for line in part()))
 
 
-def notebook() -> str:
-    titles = {
-        "rounds": "rounds",
-        "indexed s": "indexed after, s",
-        "first P50 ms": "first 100 queries, P50 ms",
-        "P50 ms": "queries 2,000 to 3,000, P50 ms",
-        "P99 ms": "the same, P99 ms",
-        "recall": "recall of all 3,000",
-        "one call queries/s": "1,000 in one call, queries/s",
-        "first answer s": "cold script: first answer, s",
-        "reopened P50 ms": "its first 100 queries, P50 ms",
-        "next answer s": "next script: first answer, s",
-        "next P50 ms": "its first 100, P50 ms",
-    }
-    return caption("notebook") + by_package(read("notebook")["notebook"], titles)
+def erasure() -> str:
+    steps = [row for row in read("erasure")["steps"] if row["step"] not in ("before", "done")]
+    ours, other = (where(steps, {"build": build}) for build in ("this", "other"))
+    lines: list[Line] = [
+        ["seconds", *(row["seconds"] for row in ours)],
+        ["seconds of 0.5.0", *(row["seconds"] for row in other)],
+        ["slowest search, ms", *(row["max_ms"] for row in ours)],
+    ]
+    return table(["", *(f"`{row['step']}`" for row in ours)], lines)
 
 
-def hybrid() -> str:
-    names = ["rounds", "searchable s"]
-    names += [f"{kind} P{rank} ms" for kind in ("text", "hybrid") for rank in (50, 99)]
-    return caption("hybrid") + by_package(read("hybrid")["hybrid"], {name: name for name in names})
-
-
-def libraries() -> str:
-    names = ("engine", "build cpu s", "qps@0.95", "qps@0.99", "bytes/vector")
-    return caption("libraries") + columns(read("libraries")["hnswlib"], *names)
-
-
-def server() -> str:
-    rows = where(read("libraries")["protocol"], {"codes": "default", "connections": 4})
-    return caption("libraries") + columns(
-        rows, "protocol", "recall", "qps", "P50 ms", "P99 ms", "cpu ms"
+def scaling() -> str:
+    lines = (
+        [row["name"], row["value"], row["goal"] + ("" if row["met"] else ", **missed**")]
+        for row in read("scaling")["goals"]
     )
-
-
-def cases(name: str, *wanted: str) -> str:
-    rows = [row for row in read(name)[name] if row["case"] in wanted or not wanted]
-    return columns(rows, "case", "cpu us", "compared with", "added %", "standard error %")
-
-
-def text() -> str:
-    report = read("text")
-    queries = where(report["text_queries"], {"k": 10})
-    rows = [{"work": f"{r['words']}-word query, {r['documents']}"} | r for r in queries]
-    rows += [{"work": f"write, {row['documents']}"} | row for row in report["text_writes"]]
-    return columns(rows, "work", "vecraft ms", "vecraft : lucene")
-
-
-def journal() -> str:
-    rows = where(read("journal")["journal"], {"record bytes": 512})
-    return columns(rows, "batch", "journal/s", "journal : plain")
+    return table(["figure", "measured", "goal"], lines)
 
 
 def latencies(rows: list[Row], *first: str) -> str:
@@ -274,25 +262,26 @@ def latencies(rows: list[Row], *first: str) -> str:
         expected = ((name, row[f"expected {name}"]) for name in row if f"expected {name}" in row)
         return row | {name: f"{number(row[name])} ({ms})" for name, ms in expected}
 
+    if any(row["not carried"] for row in rows):
+        sys.exit("matrix.json has a load that was not carried, which the page must say")
     levels = ("eventual", "bounded", "own writes", "strong")
-    return columns(map(shown, rows), *first, "reads/s", "samples", *levels, "not carried")
+    return columns(map(shown, rows), *first, *levels)
 
 
 def matrix() -> str:
     report = read("matrix")
     if report["divisor"] != 1 or not report["seconds"]:
         sys.exit("matrix.json must be of a run with --divisor 1 and --seconds")
-    return f"One run with `--seconds {report['seconds']}` of {origin('matrix')}.\n\n" + latencies(
-        report["matrix"], "dimension", "vectors", "shards", "lag"
-    )
+    return latencies(report["matrix"], "dimension", "vectors", "shards", "lag")
 
 
 def overload() -> str:
     """Has a column for each load, because there are more figures than loads."""
     loads = read("overload")["loads"]
-    lines = ([name, *(load[name] for load in loads)] for name in loads[0] if name != "times")
-    header = ["times the capacity", *(str(load["times"]) for load in loads)]
-    return f"These figures are of {origin('overload')}.\n\n{table(header, lines)}"
+    names = ["completed % of capacity", "refused %", "timed out %", "other errors"]
+    names += ["answer median ms", "small search slowest ms", "small write slowest ms"]
+    lines = ([name, *(load[name] for load in loads)] for name in names)
+    return table(["times the capacity", *(str(load["times"]) for load in loads)], lines)
 
 
 def vanish() -> str:
@@ -302,61 +291,44 @@ def vanish() -> str:
         "reads longest_pause_ms": "reads paused ms",
         "writes failed": "failed writes",
         "reads failed": "failed reads",
-        "follows_ms": "votes after ms",
         "ready_ms": "ready after ms",
     }
     lines = ([kill.get(name, "") for name in titles] for kill in read("vanish")["kills"])
-    return f"These figures are of {origin('vanish')}.\n\n{table([*titles.values()], lines)}"
+    return table([*titles.values()], lines)
 
 
 def cluster() -> str:
     report = read("cluster")
-    figures = ("cpu ms", "per s", "alone P50 ms", "compiling cores")
-    compared = ("search", "strong search", "write", "lone write", "idle", "memory")
-    return caption("cluster") + "\n".join(
-        [
-            columns(report["requests"], "system", "request", *figures),
-            columns(report["systems"], "system", "recall", "memory MiB", "idle cores"),
-            columns(report["ratios"], "system", "to", *compared),
-        ]
-    )
+
+    def line(system: Row) -> Line:
+        own = where(report["requests"], {"system": system["system"]})
+        cpu = {row["request"]: row["cpu ms"] for row in own}
+        (write,) = where(own, {"request": "write"})
+        rest = (system["memory MiB"], system["idle cores"])
+        return [system["system"], *(cpu.get(x, "") for x in requests), write["alone P50 ms"], *rest]
+
+    requests = ("search", "strong search", "write")
+    header = ["system", *requests, "lone write, P50 ms", "memory MiB", "idle cores"]
+    return table(header, map(line, report["systems"]))
 
 
 FIGURES: dict[str, Callable[[], str]] = {
-    **{
-        f.__name__: f
-        for f in (machine, summary, headline, ratios, notebook, hybrid, libraries, server)
-    },
-    "protocols": lambda: cases(
-        "qdrant", "native REST", "Qdrant REST query", "native gRPC", "Qdrant gRPC Query"
+    **{f.__name__: f for f in (summary, headline, live, vanish, overload, erasure, scaling)},
+    **{f.__name__: f for f in (goals, cluster, matrix, precision, ratios, reports)},
+    "restores": lambda: columns(
+        read("restores")["restores"], "times the history", "archive MiB", "seconds"
     ),
-    "access": lambda: cases("access"),
-    "text": text,
-    "folder": folder,
-    "models": lambda: whole("models", "cosines", "reranker"),
-    "precision": lambda: whole("precision", "precision"),
-    "scifact": lambda: whole("scifact", "precision"),
-    "multilingual": lambda: whole("multilingual", "precision"),
-    "thresholds": lambda: whole("precision", "thresholds"),
-    "readers": lambda: whole("readers", "readers"),
-    "costs": lambda: whole("costs", "idle", "edits"),
-    "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
-    "journal": journal,
-    "overload": overload,
-    "restores": lambda: whole("restores", "restores"),
-    "vanish": vanish,
-    "cluster": cluster,
-    "live": lambda: whole("live", "live", "goals"),
-    "matrix": matrix,
+    "checkpoints": lambda: columns(read("checkpoints")["restores"], "step", "seconds"),
     "shards": lambda: latencies(read("matrix")["shards"], "shards"),
+    "folder": lambda: by_package(read("folder")["folder"], {"rounds": "rounds"} | FOLDER_TITLES),
+    "models": lambda: whole("models", "cosines"),
+    "thresholds": lambda: whole("precision", "thresholds"),
+    "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
+    "readers": lambda: whole("readers", "readers"),
+    "access": lambda: columns(
+        read("access")["access"], "case", "compared with", "added %", "standard error %"
+    ),
 }
-
-
-def filled(place: re.Match[str]) -> str:
-    try:
-        return place[1] + FIGURES[place[2]]() + place[3]
-    except FileNotFoundError:
-        return f"{place[1]}Not measured at this commit.\n{place[3]}"
 
 
 def main() -> None:
@@ -365,7 +337,7 @@ def main() -> None:
     check = parser.parse_args().check
     for page in PAGES:
         old = page.read_text(encoding="utf-8")
-        new = PLACE.sub(filled, old)
+        new = PLACE.sub(lambda place: place[1] + FIGURES[place[2]]() + place[3], old)
         if not check:
             page.write_text(new, encoding="utf-8")
         elif new != old:

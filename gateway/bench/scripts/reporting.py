@@ -8,10 +8,9 @@ import json
 import os
 import platform
 import re
-import statistics
 import subprocess
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -40,19 +39,6 @@ def finish() -> None:
     _report["load_average_at_end"] = round(os.getloadavg()[0], 2)
     with open(_stdout, "w") as output:
         print(json.dumps(_report, indent=2, default=os.fspath), file=output)
-
-
-def compared(figure: str, pairs: Sequence[Sequence[float]]) -> dict[str, object]:
-    """The row for a figure that was measured in turns, of this build and of another."""
-    ratios = [this / other for this, other in pairs]
-    return {
-        "figure": figure,
-        "this": statistics.median(this for this, _ in pairs),
-        "other": statistics.median(other for _, other in pairs),
-        "ratio": statistics.median(ratios),
-        "lowest ratio": min(ratios),
-        "highest ratio": max(ratios),
-    }
 
 
 def _rounded(value: object) -> object:
