@@ -24,7 +24,7 @@ RUNS = {
     ),
     "overload": (
         "overload.py --records=100 --seconds=1 --rounds=1",
-        {"loads": "completed a second"},
+        {"rounds": "completed a second", "loads": "completed a second"},
     ),
     "precision": ("measure_precision.py set", {"precision": "hybrid, int8", "thresholds": "0.2"}),
     "restore": (

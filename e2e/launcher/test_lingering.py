@@ -410,8 +410,9 @@ input()
 docs.upsert({"id": "late", "vector": [-1, 0]})
 print(docs.search([-1, 0], k=1)[0].id)
 """
-    options = {"VECRAFT_JAVA_OPTS": f"-XX:TieredStopAtLevel=1 -Xlog:gc:file={log}"}
-    with scripts.start("a", notebook, env=options) as script:
+    # A collection that the JVM makes to clean its code cache would free the garbage first.
+    flags = f"-XX:TieredStopAtLevel=1 -XX:SweeperThreshold=100 -Xlog:gc:file={log}"
+    with scripts.start("a", notebook, env={"VECRAFT_JAVA_OPTS": flags}) as script:
         scripts.read(script)
         until(lambda: "System.gc()" in log.read_text(), "a collection of garbage")
         used, kept = re.findall(r"System.gc\D+(\d+)M->\d+M\((\d+)M", log.read_text())[0]
