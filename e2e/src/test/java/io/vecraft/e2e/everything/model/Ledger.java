@@ -94,7 +94,8 @@ public final class Ledger {
         read.check().accept(read.answer(), view);
         evidence.add(read.feature() + " read", view.records().isEmpty() ? 0 : 1);
         return;
-      } catch (AssertionError e) {
+      } catch (AssertionError | RuntimeException e) {
+        // A check that looks up a hit in the wrong table finds no record there.
         failure.addSuppressed(e);
       }
     }
