@@ -435,9 +435,12 @@ final class RandomJournal implements AutoCloseable {
   /** The records of a partition that are not archived yet never will be. */
   void skip(int partition) {
     int last = logs.get(partition).size();
+    // Like the archiver, it begins a new sum only after a gap.
+    if (archived.getOrDefault(partition, 0L) < last) {
+      totals.put(partition, new ArrayList<>(Collections.nCopies(last + 1, RecordSum.ZERO)));
+    }
     archived.put(partition, (long) last);
     skipped.put(partition, (long) last);
-    totals.put(partition, new ArrayList<>(Collections.nCopies(last + 1, RecordSum.ZERO)));
   }
 
   /** Creates a collection and drops all others. */
