@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
  * test's Kubernetes are folders of a disk that is too large to fill.
  */
 final class LimitedVolume {
-  private static final String MOUNT = "/var/lib/small-disk";
   private static final long BLOCK = 16 << 10;
 
   /** The default of {@code --disk-reserve-bytes}. */
@@ -21,31 +20,37 @@ final class LimitedVolume {
 
   private final Shell shell;
   private final String pod;
+  private final String name;
+  private final String mount;
 
   /** Runs commands on the node that has the disk. */
   interface Shell {
     void exec(String... command) throws IOException, InterruptedException;
   }
 
-  private LimitedVolume(Shell shell, String pod) {
+  private LimitedVolume(Shell shell, String namespace, String pod) {
     this.shell = shell;
     this.pod = pod;
+    // The tests of a run share a node, which may still have the disk of an earlier one.
+    name = "small-disk-" + namespace;
+    mount = "/var/lib/" + name;
   }
 
   /** Makes the disk; the next claim of the Pod gets it, if that is for 2 GiB or less. */
   static LimitedVolume make(
       Shell shell, KubernetesClient client, String namespace, String node, String pod, int mib)
       throws IOException, InterruptedException {
-    String data = MOUNT + "/data";
-    shell.exec("mkdir", "-p", MOUNT);
-    shell.exec("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "small", MOUNT);
+    var disk = new LimitedVolume(shell, namespace, pod);
+    String data = disk.mount + "/data";
+    shell.exec("mkdir", "-p", disk.mount);
+    shell.exec("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "small", disk.mount);
     shell.exec("mkdir", data);
     shell.exec("chmod", "777", data);
     client
         .resource(
             new PersistentVolumeBuilder()
                 .withNewMetadata()
-                .withName("small-disk")
+                .withName(disk.name)
                 .endMetadata()
                 .withNewSpec()
                 .withCapacity(Map.of("storage", new Quantity("2Gi")))
@@ -73,7 +78,7 @@ final class LimitedVolume {
                 .endSpec()
                 .build())
         .create();
-    return new LimitedVolume(shell, pod);
+    return disk;
   }
 
   /**
@@ -90,7 +95,7 @@ final class LimitedVolume {
         shell.exec(
             "dd",
             "if=/dev/zero",
-            "of=" + MOUNT + "/fill-" + percent,
+            "of=" + mount + "/fill-" + percent,
             "bs=" + BLOCK,
             "count=" + Math.max(1, (room - limit) / BLOCK));
         return;
@@ -101,13 +106,13 @@ final class LimitedVolume {
 
   /** Destroys a disk whose claim is gone. */
   void remove(KubernetesClient client) throws IOException, InterruptedException {
-    client.persistentVolumes().withName("small-disk").withTimeout(2, TimeUnit.MINUTES).delete();
-    shell.exec("umount", MOUNT);
+    client.persistentVolumes().withName(name).withTimeout(2, TimeUnit.MINUTES).delete();
+    shell.exec("umount", mount);
   }
 
   /** As a driver enlarges a volume. */
   void grow() throws IOException, InterruptedException {
-    shell.exec("mount", "-o", "remount,size=2048m", MOUNT);
+    shell.exec("mount", "-o", "remount,size=2048m", mount);
   }
 
   /** Lets the claims of the default class be enlarged. */
