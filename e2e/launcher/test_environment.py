@@ -201,6 +201,13 @@ def test_an_error_about_a_typed_value_names_no_variable(program: Program) -> Non
 
 
 @pytest.mark.last_tier
+def test_the_quickstart_ignores_the_key_of_another_server(program: Program) -> None:
+    exported = {"VECRAFT_API_KEY": "the-key-of-a-cluster"}
+    done = program.run("quickstart", "--no-model", "--data", "tour", env=exported)
+    assert "chunks are searchable" in done.stdout
+
+
+@pytest.mark.last_tier
 def test_an_unusable_temporary_directory_is_no_damage(program: Program, tmp_path: Path) -> None:
     program.serve("--data", "data").stop()
     (tmp_path / "file").touch()

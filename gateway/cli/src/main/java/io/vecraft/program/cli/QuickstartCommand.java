@@ -117,6 +117,10 @@ final class QuickstartCommand implements Callable<Integer> {
 
   private void run(URI server, Path home, Optional<Path> ownData) throws IOException {
     Optional<String> key = Optional.ofNullable(System.getenv("VECRAFT_API_KEY"));
+    if (key.isPresent() && ownData.isPresent() && !requiresKey(server)) {
+      // The key is that of another server, and this one would refuse it.
+      key = Optional.empty();
+    }
     try (RestClient api = new RestClient(server, key, TIMEOUT, PATIENCE)) {
       step("Create a collection that searches by words and by meaning");
       new QuickstartCollection(api, out, CHUNKS).prepare(!noModel, ownData);
@@ -130,6 +134,12 @@ final class QuickstartCommand implements Callable<Integer> {
       }
       warnings.forEach(warning -> out.line("Note: %s.", warning));
       show(api);
+    }
+  }
+
+  private static boolean requiresKey(URI server) throws IOException {
+    try (RestClient api = new RestClient(server, Optional.empty(), TIMEOUT, PATIENCE)) {
+      return api.probe("/v1/collections") == 401;
     }
   }
 
