@@ -34,7 +34,7 @@ FOLDER_TITLES = {
 #: What makes each report. The scripts are in gateway/bench/scripts.
 COMMANDS = {
     "live": "vecraft bench live --postgres URL --embeddings FILE",
-    "vanish": "failover --vanish --pause-ms 200 --rounds 2",
+    "vanish": "failover --vanish --pause-ms 200 --rounds 5",
     "restores": "restore_history.py",
     "checkpoints": "restore_time.py",
     "overload": "overload.py",
