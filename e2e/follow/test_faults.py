@@ -242,7 +242,8 @@ def test_while_vecraft_is_away_postgres_stops_and_a_restore_heals(programs, host
         closing(Postgres(programs)) as postgres,
         closing(Shop(postgres, host.start("--archive", "archive"), host.directory)) as shop,
     ):
-        postgres.configure(wal_sender_timeout="4s")
+        # PostgreSQL asks for a reply after half of this time.
+        postgres.configure(wal_sender_timeout="3s")
         before = followed(shop)
         shop.server.run("snapshot", "create", "early")
         shop.sql("UPDATE t SET n = 0 WHERE id = 1; DELETE FROM t WHERE id = 2")

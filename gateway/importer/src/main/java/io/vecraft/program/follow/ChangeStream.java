@@ -25,6 +25,12 @@ final class ChangeStream implements AutoCloseable {
   private static final Duration ADVANCE_PAUSE_MIN = Duration.ofSeconds(5);
   private static final Duration ADVANCE_PAUSE_MAX = Duration.ofMinutes(1);
 
+  /**
+   * PostgreSQL asks once for a reply, after half of {@code wal_sender_timeout}. On an idle stream,
+   * the driver replies only if this interval has passed by then, so it must be the shorter one.
+   */
+  private static final int STATUS_INTERVAL_MS = 250;
+
   /** A message cannot be read. It would come again, so the slot must be replaced. */
   static final class Unreadable extends SQLException {
     private static final long serialVersionUID = 1L;
@@ -91,7 +97,7 @@ final class ChangeStream implements AutoCloseable {
               .withSlotOption("proto_version", 1)
               .withSlotOption("publication_names", slot.name())
               .withSlotOption("messages", true)
-              .withStatusInterval(2, TimeUnit.SECONDS)
+              .withStatusInterval(STATUS_INTERVAL_MS, TimeUnit.MILLISECONDS)
               // The driver would confirm keepalives, and with them keys that still wait.
               .withAutomaticFlush(false)
               .start();
