@@ -7,6 +7,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -29,11 +30,18 @@ final class PendingCalls<Q, A> {
   /** How long an attempt waits for one node. */
   static final Duration ATTEMPT = Duration.ofSeconds(2);
 
+  /**
+   * How long it waits for a node that has been silent before. The others may elect a leader at any
+   * moment, and are not asked meanwhile; but each round sends them the whole request again.
+   */
+  static final Duration LATER_ATTEMPT = Duration.ofMillis(500);
+
   private static final Executor THREADS = Threads.executor("journal-retry");
 
   private final BiFunction<JournalApi, Q, CompletableFuture<A>> method;
   private final ErrorCode ifLate;
   private final Map<JournalApi, Call<Q, A>> pending = new ConcurrentHashMap<>();
+  private final Set<JournalApi> silent = ConcurrentHashMap.newKeySet();
 
   private record Call<Q, A>(Q request, CompletableFuture<A> answer) {}
 
@@ -41,6 +49,11 @@ final class PendingCalls<Q, A> {
   PendingCalls(BiFunction<JournalApi, Q, CompletableFuture<A>> method, ErrorCode ifLate) {
     this.method = method;
     this.ifLate = ifLate;
+  }
+
+  /** How long the next attempt at this node waits. */
+  Duration patience(JournalApi node) {
+    return silent.contains(node) ? LATER_ATTEMPT : ATTEMPT;
   }
 
   /** Sends the request, unless the last attempt at this node has sent it and got no answer. */
@@ -52,7 +65,7 @@ final class PendingCalls<Q, A> {
             : new Call<>(request, method.apply(node, request));
     return call.answer()
         .copy()
-        .orTimeout(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(patience(node).toMillis(), TimeUnit.MILLISECONDS)
         // Asynchronous, or the caller would continue on the timer's thread.
         .exceptionallyComposeAsync(
             failure -> {
@@ -60,6 +73,7 @@ final class PendingCalls<Q, A> {
                 return CompletableFuture.failedFuture(failure);
               }
               pending.put(node, call);
+              silent.add(node);
               return CompletableFuture.failedFuture(
                   new VecraftException(ifLate, "the journal did not answer in time"));
             },
