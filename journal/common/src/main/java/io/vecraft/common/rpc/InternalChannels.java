@@ -77,8 +77,13 @@ public final class InternalChannels implements AutoCloseable {
 
   private void reconnect() {
     for (ManagedChannel channel : channels.values()) {
-      if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      ConnectivityState state = channel.getState(false);
+      if (state == ConnectivityState.TRANSIENT_FAILURE) {
         channel.resetConnectBackoff();
+      } else if (state == ConnectivityState.IDLE) {
+        // A channel that has lost its connection keeps the old address until a call fails there.
+        // This makes the next call look up the name, because the peer may have moved.
+        channel.enterIdle();
       }
     }
   }
