@@ -1,5 +1,6 @@
 package io.vecraft.journal.client;
 
+import com.google.protobuf.MessageLite;
 import io.opentelemetry.context.Context;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
@@ -26,15 +27,21 @@ import java.util.function.BiFunction;
  * @param <Q> the request
  * @param <A> the answer
  */
-final class PendingCalls<Q, A> {
+final class PendingCalls<Q extends MessageLite, A> {
   /** How long an attempt waits for one node. */
   static final Duration ATTEMPT = Duration.ofSeconds(2);
 
   /**
    * How long it waits for a node that has been silent before. The others may elect a leader at any
-   * moment, and are not asked meanwhile; but each round sends them the whole request again.
+   * moment, and are not asked meanwhile.
    */
   static final Duration LATER_ATTEMPT = Duration.ofMillis(500);
+
+  /**
+   * A larger request always waits the whole {@link #ATTEMPT}. Each round sends it to the others
+   * again, which would add to the overload that has made their leader slow.
+   */
+  static final int SMALL_BYTES = 256 << 10;
 
   private static final Executor THREADS = Threads.executor("journal-retry");
 
@@ -52,8 +59,10 @@ final class PendingCalls<Q, A> {
   }
 
   /** How long the next attempt at this node waits. */
-  Duration patience(JournalApi node) {
-    return silent.contains(node) ? LATER_ATTEMPT : ATTEMPT;
+  Duration patience(JournalApi node, Q request) {
+    return silent.contains(node) && request.getSerializedSize() <= SMALL_BYTES
+        ? LATER_ATTEMPT
+        : ATTEMPT;
   }
 
   /** Sends the request, unless the last attempt at this node has sent it and got no answer. */
@@ -65,7 +74,7 @@ final class PendingCalls<Q, A> {
             : new Call<>(request, method.apply(node, request));
     return call.answer()
         .copy()
-        .orTimeout(patience(node).toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(patience(node, request).toMillis(), TimeUnit.MILLISECONDS)
         // Asynchronous, or the caller would continue on the timer's thread.
         .exceptionallyComposeAsync(
             failure -> {

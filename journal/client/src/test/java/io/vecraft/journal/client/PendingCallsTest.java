@@ -3,6 +3,7 @@ package io.vecraft.journal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.StringValue;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
@@ -17,9 +18,11 @@ import org.junit.jupiter.api.Test;
 final class PendingCallsTest {
   @Test
   void aSilentNodeIsWaitedForBrieflyAndItsLateAnswerCounts() {
+    var small = StringValue.of("r");
+    var large = StringValue.of("r".repeat(PendingCalls.SMALL_BYTES));
     var sent = new ArrayList<CompletableFuture<String>>();
     var calls =
-        new PendingCalls<String, String>(
+        new PendingCalls<StringValue, String>(
             (_, _) -> {
               sent.add(new CompletableFuture<>());
               return sent.getLast();
@@ -31,18 +34,19 @@ final class PendingCallsTest {
       JournalApi silent = new GrpcJournalApi(channel, PendingCalls.ATTEMPT);
       JournalApi other = new GrpcJournalApi(channel, PendingCalls.ATTEMPT);
 
-      assertThatThrownBy(calls.attempt(silent, "r")::join).hasMessageContaining("in time");
-      assertThat(calls.patience(silent)).isLessThan(PendingCalls.ATTEMPT);
-      assertThat(calls.patience(other)).isEqualTo(PendingCalls.ATTEMPT);
+      assertThatThrownBy(calls.attempt(silent, small)::join).hasMessageContaining("in time");
+      assertThat(calls.patience(silent, small)).isLessThan(PendingCalls.ATTEMPT);
+      assertThat(calls.patience(silent, large)).isEqualTo(PendingCalls.ATTEMPT);
+      assertThat(calls.patience(other, small)).isEqualTo(PendingCalls.ATTEMPT);
 
       // The connection is given up, and the next call waits for a new one.
       sent.getLast().completeExceptionally(new IllegalStateException("closed"));
-      assertThatThrownBy(calls.attempt(silent, "r")::join).hasMessageContaining("closed");
-      assertThat(calls.patience(silent)).isLessThan(PendingCalls.ATTEMPT);
-      assertThatThrownBy(calls.attempt(silent, "r")::join).hasMessageContaining("in time");
+      assertThatThrownBy(calls.attempt(silent, small)::join).hasMessageContaining("closed");
+      assertThat(calls.patience(silent, small)).isLessThan(PendingCalls.ATTEMPT);
+      assertThatThrownBy(calls.attempt(silent, small)::join).hasMessageContaining("in time");
 
       sent.getLast().complete("late");
-      assertThat(calls.attempt(silent, "r").join()).isEqualTo("late");
+      assertThat(calls.attempt(silent, small).join()).isEqualTo("late");
       assertThat(sent).hasSize(2);
     }
   }
