@@ -23,6 +23,7 @@ import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Pool;
 import io.vecraft.operator.cluster.layout.Shape;
+import io.vecraft.operator.cluster.pods.PodParts;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
 import io.vecraft.operator.cluster.report.Finding;
 import io.vecraft.operator.cluster.rollout.ImageTrials;
@@ -36,11 +37,13 @@ import io.vecraft.operator.status.Verdict;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +103,8 @@ final class ClusterPass {
             names,
             sets,
             owned(Deployment.class),
-            Suppliers.memoize(this::mountedClaims));
+            Suppliers.memoize(this::mountedClaims),
+            () -> pods(Component.JOURNAL));
     shape = observedShape.shape();
     if (lacksResources()) {
       shape = shape.withSpecifiedResources();
@@ -209,11 +213,31 @@ final class ClusterPass {
         .getItems();
   }
 
-  /** A new set mounts the claims that have its names, also those made by hand without labels. */
+  /** A set mounts the claims that have its names, also those made by hand without labels. */
   private List<PersistentVolumeClaim> mountedClaims() {
-    return sets.containsKey(names.of(Component.JOURNAL))
-        ? claims()
-        : client.persistentVolumeClaims().inNamespace(names.namespace()).list().getItems();
+    if (!sets.containsKey(names.of(Component.JOURNAL))) {
+      return claimsOfNamespace();
+    }
+    List<PersistentVolumeClaim> labelled = claims();
+    var missing = new HashSet<String>();
+    for (Component part : List.of(Component.JOURNAL, Component.ETCD)) {
+      StatefulSet set = sets.get(names.of(part));
+      names
+          .pods(part, set == null ? 0 : set.getSpec().getReplicas())
+          .forEach(pod -> missing.add(PodParts.DATA_VOLUME + "-" + pod));
+    }
+    labelled.forEach(claim -> missing.remove(claim.getMetadata().getName()));
+    return missing.isEmpty()
+        ? labelled
+        : Stream.concat(
+                labelled.stream(),
+                claimsOfNamespace().stream()
+                    .filter(claim -> missing.contains(claim.getMetadata().getName())))
+            .toList();
+  }
+
+  private List<PersistentVolumeClaim> claimsOfNamespace() {
+    return client.persistentVolumeClaims().inNamespace(names.namespace()).list().getItems();
   }
 
   /** Reads all Pods of the cluster from the API server. */

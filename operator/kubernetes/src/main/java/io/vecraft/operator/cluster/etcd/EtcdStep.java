@@ -21,6 +21,7 @@ public final class EtcdStep {
   private final EtcdMembership membership;
   private final int wanted;
   private final int settled;
+  private final boolean isGrowing;
   private final Optional<StatefulSet> set;
   private final int withData;
 
@@ -35,6 +36,7 @@ public final class EtcdStep {
     this.membership = membership;
     this.wanted = Math.min(quorum.pods(), quorum.members());
     this.settled = quorum.settled();
+    this.isGrowing = quorum.growing();
     this.set = set;
     this.withData = withData;
   }
@@ -56,6 +58,13 @@ public final class EtcdStep {
     Optional<Configured> listed = isInDoubt(now, members) ? membership.ask() : Optional.empty();
     if (listed.isPresent() && !listed.get().equals(now)) {
       return configure(listed.get().start(), listed.get().members(), List.of());
+    }
+    if (listed.isPresent() && hasMembersWithoutPods(now, all)) {
+      Optional<String> refusal = membership.shrinkTo(wanted);
+      if (refusal.isPresent()) {
+        throw new IllegalStateException(refusal.get());
+      }
+      return Optional.empty();
     }
     int count = now.members();
     return switch (MemberPlan.of(now.start(), count, admitted(now, all), members)) {
@@ -96,6 +105,14 @@ public final class EtcdStep {
         }
       }
     };
+  }
+
+  /**
+   * Claims that were annotated by hand may record fewer Pods than a growth had given members. Those
+   * would never return, and etcd could spare no further one.
+   */
+  private boolean hasMembersWithoutPods(Configured now, List<Pod> all) {
+    return !isGrowing && now.members() > wanted && isReady() && all.size() == wanted;
   }
 
   /** Only a person can bring back a majority of the voters that have lost their data. */

@@ -2,9 +2,7 @@ package io.vecraft.operator.cluster.layout;
 
 import com.google.common.base.Splitter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.vecraft.crd.cluster.ClusterSpec;
-import io.vecraft.operator.apply.AdmittedPods;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,9 +27,8 @@ public record Founding(boolean compact, int members) {
     return new Founding(spec.wantsCompact(), spec.journal().replicas());
   }
 
-  /** Of a journal that has its set. */
-  public static Optional<Founding> of(StatefulSet journal) {
-    List<String> arguments = AdmittedPods.arguments(journal);
+  /** Of a journal whose set or Pods have these arguments. */
+  public static Optional<Founding> of(List<String> arguments) {
     return arguments.stream()
         .filter(argument -> argument.startsWith(MEMBERS))
         .findFirst()

@@ -10,6 +10,7 @@ import io.vecraft.crd.cluster.QueryStatus;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.common.ConditionStatus;
+import io.vecraft.operator.apply.AdmittedPods;
 import io.vecraft.operator.cluster.journal.ArchiveState;
 import io.vecraft.operator.cluster.journal.PartitionLeaders;
 import io.vecraft.operator.cluster.layout.ClusterNames;
@@ -348,6 +349,7 @@ public final class ClusterReport {
       VecraftCluster resource, ClusterNames names, Observed observed, Conditions areas) {
     Founding founding =
         Optional.ofNullable(observed.statefulSets().get(names.of(Component.JOURNAL)))
+            .map(AdmittedPods::arguments)
             .flatMap(Founding::of)
             .orElseGet(() -> Founding.of(resource.getSpec()));
     // The journal's Pods then stand for those of every role.

@@ -1,6 +1,7 @@
 package io.vecraft.operator.cluster.topology;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.vecraft.crd.cluster.ClusterSpec;
@@ -27,20 +28,26 @@ import java.util.function.Supplier;
  * @param sets by name
  * @param deployments by name
  * @param claims reads those that the sets may mount
+ * @param journalPods reads the Pods of the journal
  */
 public record ObservedShape(
     ClusterSpec spec,
     ClusterNames names,
     Map<String, StatefulSet> sets,
     Map<String, Deployment> deployments,
-    Supplier<List<PersistentVolumeClaim>> claims) {
+    Supplier<List<PersistentVolumeClaim>> claims,
+    Supplier<List<Pod>> journalPods) {
 
   /** The argument of Pods that have given up the other roles. */
   public static final String JOURNAL_ALONE = "--roles=journal";
 
   public Shape shape() {
     Optional<StatefulSet> journal = set(Component.JOURNAL);
-    Founding founding = journal.flatMap(Founding::of).orElseGet(this::foundingOfClaims);
+    Founding founding =
+        journal
+            .map(AdmittedPods::arguments)
+            .flatMap(Founding::of)
+            .orElseGet(this::foundingWithoutSet);
     boolean compact = founding.compact() && spec.wantsCompact();
     Shape.Shared shared = shared(founding, journal);
     return new Shape(
@@ -85,18 +92,30 @@ public record ObservedShape(
     return claims(component).sizeWithData();
   }
 
+  /** Pods that a recreated set will adopt keep their arguments, whatever became of their claims. */
+  private Founding foundingWithoutSet() {
+    return claims(Component.JOURNAL)
+        .founding()
+        .or(() ->
+            journalPods.get().stream()
+                .filter(pod ->
+                    !pod.isMarkedForDeletion() && pod.getMetadata().getOwnerReferences().isEmpty())
+                .flatMap(pod -> Founding.of(AdmittedPods.arguments(pod)).stream())
+                .findFirst())
+        .orElseGet(this::guessedFounding);
+  }
+
   /**
    * Claims without a record are taken for the founders. They are compact if the resource says so
    * and no other role has left a claim. The process refuses a volume of the other layout.
    */
-  private Founding foundingOfClaims() {
+  private Founding guessedFounding() {
     QuorumClaims left = claims(Component.JOURNAL);
     if (left.isEmpty()) {
       return Founding.of(spec);
     }
     boolean isAlone = claims(Component.ETCD).isEmpty() && claims(Component.STORAGE).isEmpty();
-    return left.founding()
-        .orElseGet(() -> new Founding(spec.wantsCompact() && isAlone, left.size()));
+    return new Founding(spec.wantsCompact() && isAlone, left.size());
   }
 
   private Quorum etcd(Founding founding) {
