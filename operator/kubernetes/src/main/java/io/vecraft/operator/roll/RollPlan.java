@@ -1,5 +1,6 @@
 package io.vecraft.operator.roll;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,7 +85,13 @@ public final class RollPlan {
     }
     Optional<Wait> waiting = Optional.empty();
     for (SetState set : sets) {
-      for (PodState pod : set.old().stream().filter(p -> !p.ready()).toList()) {
+      // A process that runs may be needed for a majority, also while no gateway can say so.
+      List<PodState> unready =
+          set.old().stream()
+              .filter(p -> !p.ready())
+              .sorted(Comparator.comparing(PodState::runs))
+              .toList();
+      for (PodState pod : unready) {
         Optional<Wait> wait = unready(pod, set, sets).or(() -> mayWork(pod, gates, growing));
         if (wait.isEmpty()) {
           return new Replace(pod.name(), "it is not ready with the previous settings");
