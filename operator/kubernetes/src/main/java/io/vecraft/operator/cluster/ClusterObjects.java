@@ -122,7 +122,7 @@ final class ClusterObjects {
             operator);
     return Stream.of(
             objects.etcd(),
-            journal.shared(),
+            objects.withBudgetOfStorage(journal.shared()),
             pools.wanted().stream().flatMap(journal::pool),
             storage.stream().flatMap(objects::storage),
             objects.query(),
@@ -145,6 +145,19 @@ final class ClusterObjects {
     return managed == null
         ? Stream.empty()
         : EtcdObjects.of(names, spec, managed, shape, etcd, clients());
+  }
+
+  /** While the topology changes, a shard may have a replica in each set, so they share a budget. */
+  private boolean sharesBudget(PodGroup part) {
+    return part == Component.STORAGE && shape.hasAllRoles();
+  }
+
+  private Stream<HasMetadata> withBudgetOfStorage(Stream<HasMetadata> journal) {
+    return storageParts.stream().anyMatch(this::sharesBudget)
+        ? Stream.concat(
+            journal.filter(object -> !(object instanceof PodDisruptionBudget)),
+            Stream.of(Networks.budgetWithStorage(names)))
+        : journal;
   }
 
   /** All journal nodes: replicas of a partition may move between any of them. */
@@ -221,7 +234,7 @@ final class ClusterObjects {
                                 Component.JOURNAL)),
                         Ports.INTERNAL),
                     Networks.fromAnywhere(Ports.OPS)))),
-        Networks.budget(names, part, plan.replicas(), 1));
+        sharesBudget(part) ? Stream.empty() : Networks.budget(names, part, plan.replicas(), 1));
   }
 
   /** Records the nodes that the operator drains. */

@@ -1,5 +1,7 @@
 package io.vecraft.operator.cluster.pods;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -15,7 +17,9 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.vecraft.crd.cluster.GatewayServiceSpec;
+import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.layout.OperatorPods;
 import io.vecraft.operator.cluster.layout.PodGroup;
 import java.util.List;
@@ -150,18 +154,32 @@ public final class Networks {
    */
   public static Stream<PodDisruptionBudget> budget(
       ClusterNames names, PodGroup part, int replicas, int away) {
-    return replicas < 2
-        ? Stream.empty()
-        : Stream.of(
-            new PodDisruptionBudgetBuilder()
-                .withMetadata(names.metadata(part, names.of(part)).build())
-                .withNewSpec()
-                .withNewMaxUnavailable(away)
-                .withUnhealthyPodEvictionPolicy("AlwaysAllow")
-                .withNewSelector()
-                .withMatchLabels(names.selector(part))
-                .endSelector()
-                .endSpec()
-                .build());
+    var selector = new LabelSelectorBuilder().withMatchLabels(names.selector(part));
+    return replicas < 2 ? Stream.empty() : Stream.of(budget(names, part, selector.build(), away));
+  }
+
+  /** The journal's budget, as one that allows one eviction among its Pods and those of storage. */
+  public static PodDisruptionBudget budgetWithStorage(ClusterNames names) {
+    var selector =
+        new LabelSelectorBuilder()
+            .withMatchLabels(Labels.ofInstance(names.cluster()))
+            .addNewMatchExpression()
+            .withKey(Labels.COMPONENT)
+            .withOperator("In")
+            .withValues(Component.JOURNAL.text(), Component.STORAGE.text())
+            .endMatchExpression();
+    return budget(names, Component.JOURNAL, selector.build(), 1);
+  }
+
+  private static PodDisruptionBudget budget(
+      ClusterNames names, PodGroup part, LabelSelector selector, int away) {
+    return new PodDisruptionBudgetBuilder()
+        .withMetadata(names.metadata(part, names.of(part)).build())
+        .withNewSpec()
+        .withNewMaxUnavailable(away)
+        .withUnhealthyPodEvictionPolicy("AlwaysAllow")
+        .withSelector(selector)
+        .endSpec()
+        .build();
   }
 }
