@@ -110,6 +110,19 @@ final class Api {
     return labels.propertyStream().allMatch(one -> one.getValue().equals(has.get(one.getKey())));
   }
 
+  /** Of the operators of an expression, only {@code In} is known. */
+  static boolean isSelected(JsonNode object, JsonNode selector) {
+    JsonNode has = object.path("metadata").path("labels");
+    return matches(object, selector.path("matchLabels"))
+        && selector
+            .path("matchExpressions")
+            .valueStream()
+            .allMatch(one ->
+                one.path("values")
+                    .valueStream()
+                    .anyMatch(has.path(one.path("key").asText())::equals));
+  }
+
   List<Stored> stored(String kind) {
     return List.copyOf(objects.subMap(kind + "/", kind + "0").values());
   }
@@ -242,7 +255,13 @@ final class Api {
 
   private Answer deleted(String key, JsonNode object, JsonNode options) {
     delete(key.substring(0, key.indexOf('/')), name(object));
-    if (!options.path("propagationPolicy").asText().equals("Orphan")) {
+    if (options.path("propagationPolicy").asText().equals("Orphan")) {
+      ObjectNode orphan = object();
+      orphan.putObject("metadata").putNull("ownerReferences");
+      all(PODS).stream()
+          .filter(pod -> isOwned(pod, object))
+          .forEach(pod -> patch(PODS, name(pod), orphan));
+    } else {
       deleteOwnedBy(object);
     }
     return new Answer(200, "{\"apiVersion\":\"v1\",\"kind\":\"Status\"}");

@@ -163,8 +163,8 @@ final class Controllers {
   }
 
   List<Pod> podsOf(JsonNode workload) {
-    JsonNode selector = workload.path("spec").path("selector").path("matchLabels");
-    return world.pods().stream().filter(pod -> Api.matches(pod.json(), selector)).toList();
+    JsonNode selector = workload.path("spec").path("selector");
+    return world.pods().stream().filter(pod -> Api.isSelected(pod.json(), selector)).toList();
   }
 
   /** Writes the status of all workloads. */
@@ -191,24 +191,28 @@ final class Controllers {
     }
   }
 
-  /** Whether the budgets allow the eviction of a Pod with a volume. */
+  /** Whether the budgets allow the eviction of a Pod with a volume. Two budgets allow none. */
   boolean mayEvict(Pod pod) {
-    for (JsonNode budget : api.all(Api.BUDGETS)) {
-      JsonNode spec = budget.path("spec");
-      if (pod.isScheduled() && Api.matches(pod.json(), spec.at("/selector/matchLabels"))) {
-        // A budget allows nothing while the number of expected Pods is unknown.
-        long spare =
-            api.get(Api.SETS, Pod.setOf(pod.name()))
-                .map(set ->
-                    podsOf(budget).stream().filter(Pod::isReady).count()
-                        + spec.path("maxUnavailable").asInt()
-                        - set.at("/spec/replicas").asInt())
-                .orElse(-1L);
-        return pod.isReady()
-            ? spare > 0
-            : spare >= 0 || spec.path("unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow");
-      }
+    List<ObjectNode> budgets =
+        api.all(Api.BUDGETS).stream()
+            .filter(
+                one -> pod.isScheduled() && Api.isSelected(pod.json(), one.at("/spec/selector")))
+            .toList();
+    if (budgets.size() != 1) {
+      return budgets.isEmpty();
     }
-    return true;
+    JsonNode spec = budgets.getFirst().path("spec");
+    List<Pod> pods = podsOf(budgets.getFirst());
+    long spare = pods.stream().filter(Pod::isReady).count() + spec.path("maxUnavailable").asInt();
+    for (String set : pods.stream().map(one -> Pod.setOf(one.name())).distinct().toList()) {
+      // A budget allows nothing while the number of expected Pods is unknown.
+      spare -=
+          api.get(Api.SETS, set)
+              .map(one -> one.at("/spec/replicas").asInt())
+              .orElse(Integer.MAX_VALUE);
+    }
+    return pod.isReady()
+        ? spare > 0
+        : spare >= 0 || spec.path("unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow");
   }
 }

@@ -212,4 +212,65 @@ class OperatorSimulationTest {
         new Wait(4),
         new Commit(Map.of(ETCD_IMAGE, "etcd:1")));
   }
+
+  @Test
+  void aRecreatedSetKeepsTheFoundersOfThePodsThatItAdopts() {
+    keepsTheRules(
+        COMPACT,
+        new Commit(Map.of(REPLICAS, "3", VOLUME, "20Gi")),
+        loseVolume("journal", 0),
+        new Wait(1));
+  }
+
+  @Test
+  void claimsWithoutLabelsCountBesideASet() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Reapply(Map.of(), List.of("annotations", "labels")),
+        new Pass(Operator.Mishap.Kind.STALE_CACHE, 1),
+        loseVolume("journal", 1));
+  }
+
+  @Test
+  void etcdLosesTheMembersForWhichTheClaimsRecordNoPod() {
+    keepsTheRules(
+        COMPACT,
+        new Action.Slow(World.Work.JOURNAL_COPY),
+        new Commit(Map.of(REPLICAS, "5")),
+        new Action.Settle(),
+        new Revert(),
+        new Reapply(Map.of(), List.of("annotations")));
+  }
+
+  @Test
+  void aBudgetClosesWhileItsSetIsRecreated() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Commit(Map.of(VOLUME, "20Gi")),
+        new Action.CutOff(1),
+        new Wait(1),
+        new Drain(List.of(2)));
+  }
+
+  @Test
+  void aDrainTakesNoReplicaFromEachSetOfASeparation() {
+    keepsTheRules(
+        COMPACT,
+        new Commit(SEPARATE),
+        new Wait(1),
+        new Action.WithoutOperator(3),
+        new Drain(List.of(0)));
+  }
+
+  @Test
+  void aPodThatDoesNotRunIsReplacedBeforeTheVotersThatDo() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Action.ScaleToZero("journal"),
+        new Wait(1),
+        new Action.HoldUp(new Target("journal", 0)),
+        new Action.Slow(World.Work.SHARD_REPLAY),
+        new Commit(Map.of(ETCD_IMAGE, Manifest.BAD_IMAGE)),
+        new Action.Settle());
+  }
 }

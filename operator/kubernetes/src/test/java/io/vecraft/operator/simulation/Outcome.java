@@ -54,7 +54,10 @@ record Outcome(World world) {
     }
     return IntStream.range(0, Shards.COUNT)
         .filter(shard -> pods > 1 && world.manifest().isCompact() && world.journal.isCompact())
-        .filter(shard -> world.shards.holding(shard).size() == 1 && world.journal.founders() == 1)
+        // Claims without annotations count as founders, whose copies of shards Ready does not
+        // await.
+        .filter(shard -> world.journal.founders() == 1 && !world.hasBareClaims)
+        .filter(shard -> world.shards.holding(shard).size() == 1)
         .mapToObj(shard -> "shard %d has one replica".formatted(shard))
         .findFirst();
   }

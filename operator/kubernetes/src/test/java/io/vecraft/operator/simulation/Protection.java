@@ -35,7 +35,7 @@ record Protection(Set<Asset> has, List<Asset> owed) {
       now.add(
           Violation.Rule.MAJORITY,
           "the majority of etcd",
-          world.etcd.hasMajorityOfSeveral(stays.and(world.etcd::runs)));
+          world.etcd.hasMajorityOfSeveral(stays.and(world.etcd::runs)) && !mustRestartEtcd(world));
     }
     for (int shard = 0; shard < Shards.COUNT; shard++) {
       List<String> holding = world.shards.holding(shard);
@@ -61,6 +61,16 @@ record Protection(Set<Asset> has, List<Asset> owed) {
       }
     }
     return now;
+  }
+
+  /**
+   * Whether the journal is down, and a member of etcd runs in a compact Pod that is not ready. The
+   * journal may need that Pod replaced, even while another member is away for good.
+   */
+  private static boolean mustRestartEtcd(World world) {
+    return !world.journal.works()
+        && world.pods().stream()
+            .anyMatch(pod -> world.etcd.runs(pod.name()) && pod.has("journal") && !pod.isReady());
   }
 
   private static Optional<ObjectNode> set(World world, String pod) {

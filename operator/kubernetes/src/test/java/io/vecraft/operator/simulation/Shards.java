@@ -63,6 +63,12 @@ final class Shards {
     running.add(pod);
   }
 
+  /** Nothing is left of the replicas in a compact Pod once the journal has lost its last volume. */
+  void forget(String pod) {
+    shards.forEach(shard -> shard.remove(pod));
+    leaving.remove(pod);
+  }
+
   boolean runs(String pod) {
     return running.contains(pod);
   }

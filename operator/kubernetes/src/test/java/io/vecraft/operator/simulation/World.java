@@ -196,6 +196,9 @@ final class World {
   void erase(String pod) {
     etcd.erase(pod);
     journal.erase(pod, etcd.clusters());
+    if (!journal.exists()) {
+      journal.group().forEach(shards::forget);
+    }
   }
 
   /** The etcd that a process reaches: its own Pod's member, or else that of the Service. */
