@@ -3,6 +3,7 @@ package io.vecraft.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vecraft.index.vector.Layout;
 import io.vecraft.index.vector.LayoutSteps;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.AlterCollection;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,6 +59,7 @@ class AutomaticLayoutsTest {
   private TestJournal journal;
   private GeneratedRecords records;
   private long nanos;
+  private UnaryOperator<StorageConfig> limits = UnaryOperator.identity();
   private volatile long used;
 
   @BeforeEach
@@ -93,7 +96,10 @@ class AutomaticLayoutsTest {
     budgets.put(name, budget);
     StorageNode node =
         StorageNode.prepare(
-            StorageConfig.of(name, directory.resolve(name), journal.partitions, failures::add)
+            limits
+                .apply(
+                    StorageConfig.of(
+                        name, directory.resolve(name), journal.partitions, failures::add))
                 .withReadMax(Duration.ofMillis(100))
                 .withCompaction(new CompactionSettings(Duration.ofHours(1), 0.01, 1, 1))
                 .withResources(() -> {
@@ -172,6 +178,20 @@ class AutomaticLayoutsTest {
     records.write(c, COUNT, COUNT + 1);
     assertThat(layout(node, c)).isEqualTo(FASTEST);
     assertThat(reader(node, c).stats().vectorsNotIndexed()).isGreaterThan(1);
+    assertThat(settled(node, c)).isEqualTo(FASTEST);
+  }
+
+  @Test
+  void noReplicaStepsUpDuringAnImport() {
+    limits = config -> config.withLimits(32, 10, Duration.ofHours(1));
+    CollectionState c = create("docs", "auto", COUNT);
+    StorageNode node = open("n", TIGHT);
+    String small = settled(node, c);
+    budgets.put("n", AMPLE);
+    records.write(c, COUNT, COUNT + 100);
+    assertThat(settled(node, c)).isEqualTo(small).isNotEqualTo(FASTEST);
+    assertThat(vectors(node, c).config().layout()).isEqualTo(Layout.COMPACT);
+    adjust(node);
     assertThat(settled(node, c)).isEqualTo(FASTEST);
   }
 

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ public final class AutomaticLayouts {
    */
   private static final long BUDGET_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** An import counts as running for so long after its last backlog. */
+  private static final long IMPORT_NANOS = Duration.ofSeconds(30).toNanos();
+
   /** After this time a search counts half. */
   private static final double HALF_LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -53,6 +57,7 @@ public final class AutomaticLayouts {
   private final StepPause pause = new StepPause();
   private Map<Graph, Double> searches = Map.of();
   private MemoryBudget budget = new MemoryBudget(-1, 0);
+  private OptionalLong importedNanos = OptionalLong.empty();
   private long lookedNanos;
   private long measuredNanos;
   private boolean settling;
@@ -99,6 +104,7 @@ public final class AutomaticLayouts {
     long releasable;
     long scratch;
     boolean encoding;
+    boolean importing;
 
     private final List<Lease> leases = new ArrayList<>();
 
@@ -131,6 +137,9 @@ public final class AutomaticLayouts {
       needed += memory.applyAsLong(present);
       scratch += vectors.index().map(index -> index.builds().bytesInUse()).orElse(0L);
       encoding |= vectors.index().map(VectorIndex::unencoded).orElse(0) > 0;
+      // Before its first build, a step costs a graph little: the build writes the codes.
+      importing |=
+          vectors.unlinked() > config.unlinkedMax() && vectors.linked() > vectors.unlinked();
       if (vectors.isAutomatic()) {
         List<VectorIndexConfig> steps = LayoutSteps.of(present, size);
         if (!steps.equals(List.of(present))) {
@@ -183,8 +192,13 @@ public final class AutomaticLayouts {
     }
     releaseDue = look.releasable > budget.available() / RELEASABLE_PARTS;
 
+    if (look.importing) {
+      importedNanos = OptionalLong.of(nowNanos);
+    }
+    // The rest of an import would undo a step up, whose codes are written for nothing.
+    boolean imports = importedNanos.stream().anyMatch(last -> nowNanos - last < IMPORT_NANOS);
     // Codes that are still to be written are not measured yet, so the budget seems larger.
-    boolean mayStepUp = pause.allowsStepUp(nowNanos) && !look.encoding;
+    boolean mayStepUp = pause.allowsStepUp(nowNanos) && !look.encoding && !imports;
     int[] steps =
         LayoutPlan.of(
             look.choices.stream().map(choice -> planned(choice, mayStepUp)).toList(),
