@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.AppenderBase;
 import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -22,6 +22,7 @@ import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.shard.rewrite.Horizon;
 import io.vecraft.storage.shard.rewrite.ShardCompaction;
 import io.vecraft.storage.shard.state.GraphLinker;
@@ -30,6 +31,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +57,9 @@ class BulkImportTest {
   private StorageNode node;
   private volatile long memory = 1L << 30;
 
+  /** Until it is complete, the node's linkers cannot notice that a stream has ended. */
+  private volatile CompletableFuture<Void> importGoesOn = CompletableFuture.completedFuture(null);
+
   @BeforeEach
   void start() {
     journal = new TestJournal(directory.resolve("journal"));
@@ -77,6 +83,9 @@ class BulkImportTest {
   }
 
   private List<ResourceUse> resources() {
+    if (Thread.currentThread().getName().startsWith("linker")) {
+      importGoesOn.join();
+    }
     return List.of(new ResourceUse(Resource.MEMORY, 0, memory, memory));
   }
 
@@ -161,12 +170,17 @@ class BulkImportTest {
     assertThat(records.recall(replica, 100)).isGreaterThanOrEqualTo(0.998);
   }
 
-  @Test
-  void theChildrenOfASplitAreBuiltInBulk() {
-    CollectionState collection = imported("docs");
-    finish(replica(collection));
+  /** Splits a shard, and returns the threads that have built a graph until its children answer. */
+  private List<String> buildersInSplitOf(CollectionState collection) {
     var log = (Logger) LoggerFactory.getLogger("io.vecraft.index.vector.BulkBuild");
-    var logged = new ListAppender<ILoggingEvent>();
+    var builders = new CopyOnWriteArrayList<String>();
+    var logged =
+        new AppenderBase<ILoggingEvent>() {
+          @Override
+          protected void append(ILoggingEvent line) {
+            builders.add(line.getThreadName() + ": " + line.getFormattedMessage());
+          }
+        };
     logged.start();
     log.addAppender(logged);
     log.setLevel(Level.INFO);
@@ -182,9 +196,34 @@ class BulkImportTest {
       log.setLevel(null);
       log.detachAppender(logged);
     }
-    assertThat(logged.list)
+    return builders;
+  }
+
+  @Test
+  void theChildrenOfASplitAreBuiltInBulk() {
+    CollectionState collection = imported("docs");
+    finish(replica(collection));
+    assertThat(buildersInSplitOf(collection))
         .hasSize(2)
-        .allMatch(line -> line.getFormattedMessage().contains("is built in bulk"));
+        .allMatch(line -> line.contains("is built in bulk"));
+  }
+
+  @Test
+  void aSplitDuringAnImportLeavesTheGraphsToItsEnd() {
+    CollectionState collection = imported("docs");
+    turn(replica(collection));
+    try {
+      importGoesOn = new CompletableFuture<>();
+      assertThat(buildersInSplitOf(collection)).noneMatch(line -> line.startsWith("split"));
+    } finally {
+      importGoesOn.complete(null);
+    }
+    for (int shard : new int[] {1, 2}) {
+      ShardReader child = node.reader(new ShardId(collection.getId(), shard)).orElseThrow();
+      await().atMost(Duration.ofMinutes(1)).until(() -> child.stats().vectorsNotIndexed() == 0);
+      assertThat(child.stats().vectorsIndexed()).isEqualTo(child.stats().records());
+      assertThat(records.recall(child, 50)).isGreaterThan(0.99);
+    }
   }
 
   @Test

@@ -63,8 +63,8 @@ final class ChildBuilder {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
-  /** A growing shard waits for its split, so that gets more cores than a compaction may. */
-  private static final double CPU_MIN = 0.5;
+  /** A growing shard waits for its split, so that gets all cores that replay leaves. */
+  private static final double CPU_SHARE = 1;
 
   private final StorageConfig config;
   private final NodeParts node;
@@ -324,7 +324,7 @@ final class ChildBuilder {
 
     /** Returns false if the job of the child or of its parent is cancelled. */
     private boolean fill(ShardCompaction copy, Parent source, Job job) {
-      var cpu = new CpuShare(Math.max(CPU_MIN, config.compaction().cpu()), source.isLate());
+      var cpu = new CpuShare(CPU_SHARE, source.isLate());
       BooleanSupplier stop =
           () -> {
             cpu.pause();
@@ -332,6 +332,10 @@ final class ChildBuilder {
           };
       copy.allowBulk(
           new NodeTerms(config.unlinkedMax(), config.resources(), node.registry().bulkTurns()));
+      if (source.state().awaitsEndOfImport()) {
+        // The rest of the import would need the child's graph to be built again.
+        copy.skipGraphs();
+      }
       if (!copy.copy(stop)) {
         return false;
       }

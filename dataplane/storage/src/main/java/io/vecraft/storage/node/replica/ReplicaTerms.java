@@ -1,8 +1,11 @@
 package io.vecraft.storage.node.replica;
 
 import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.node.budget.NodeTerms;
 import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.state.ShardState;
 
 /** The terms of a bulk build for a replica, which gets a stream of writes. */
 final class ReplicaTerms extends NodeTerms {
@@ -16,14 +19,22 @@ final class ReplicaTerms extends NodeTerms {
   }
 
   /**
-   * A move or a split waits for the graph of a new replica, so that one builds once it is level.
+   * A move or a split waits for the graph of a new replica, so that one builds once it is level. No
+   * split waits for the graph of a child whose parent has none either.
    */
   @Override
   public boolean mayPostpone() {
-    boolean isChild =
-        ReplicaRegistry.placement(registry.catalog(), replica.shard())
+    return replica.isLate()
+        || ReplicaRegistry.placement(registry.catalog(), replica.shard())
             .filter(ShardSplits::isBuilding)
-            .isPresent();
-    return replica.isLate() || (!isChild && registry.serving(replica.shard()).isPresent());
+            .map(this::parentAwaitsEndOfImport)
+            .orElseGet(() -> registry.serving(replica.shard()).isPresent());
+  }
+
+  private boolean parentAwaitsEndOfImport(ShardPlacement child) {
+    return registry
+        .serving(new ShardId(replica.shard().collectionId(), child.getOrigin().getParent()))
+        .flatMap(parent -> parent.measure(ShardState::awaitsEndOfImport))
+        .orElse(false);
   }
 }

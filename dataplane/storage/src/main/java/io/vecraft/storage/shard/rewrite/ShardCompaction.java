@@ -79,6 +79,7 @@ public final class ShardCompaction implements AutoCloseable {
   private int keptBelow;
   private int steps;
   private boolean hasGraphs;
+  private boolean skipsGraphs;
   private boolean hasAdopted;
   private boolean finished;
 
@@ -317,6 +318,15 @@ public final class ShardCompaction implements AutoCloseable {
     bulk = Optional.of(terms);
   }
 
+  /** Leaves all vectors of the copy waiting for their graphs. Call it before {@link #copy}. */
+  public void skipGraphs() {
+    skipsGraphs = true;
+  }
+
+  private List<ShardVectors> graphsToLink() {
+    return skipsGraphs ? List.of() : to.graphs();
+  }
+
   /** The state that is being filled. */
   public ShardState to() {
     return to;
@@ -335,7 +345,7 @@ public final class ShardCompaction implements AutoCloseable {
     if (!copy(stop, this::releaseToFiles)) {
       return false;
     }
-    if (hasGraphs) {
+    if (hasGraphs || skipsGraphs) {
       return true;
     }
     hasGraphs = true;
@@ -391,7 +401,7 @@ public final class ShardCompaction implements AutoCloseable {
    * @param hasRoom whether the node has so many more bytes for an automatic index
    */
   public boolean link(BooleanSupplier stop, LongPredicate hasRoom) {
-    for (ShardVectors graph : to.graphs()) {
+    for (ShardVectors graph : graphsToLink()) {
       if (!awaitTurn(graph, stop)) {
         return false;
       }
@@ -457,7 +467,7 @@ public final class ShardCompaction implements AutoCloseable {
   /** Takes part in {@link #link} on another thread; false if no vector waits. */
   public boolean linkSome() {
     // One graph after the other, or inserts would do part of the work of a later bulk build.
-    return to.graphs().stream().anyMatch(graph -> graph.linkSome(() -> {}));
+    return graphsToLink().stream().anyMatch(graph -> graph.linkSome(() -> {}));
   }
 
   private void releaseToFiles() {

@@ -111,6 +111,11 @@ public final class GraphLinker {
     return isWaiting() || isBuilding();
   }
 
+  /** Whether most vectors wait for the end of a stream, so that a search scans most of them. */
+  boolean awaitsEndOfStream() {
+    return postponement.isOn() && unlinked() >= index.linkedCount();
+  }
+
   /** The vectors for which imports may have to slow down. */
   int pressing() {
     return isPostponed() && couldWait && !postponement.isBanned(System.nanoTime()) ? 0 : unlinked();

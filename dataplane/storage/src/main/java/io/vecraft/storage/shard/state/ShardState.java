@@ -500,6 +500,11 @@ public final class ShardState implements AutoCloseable {
     return unlinked;
   }
 
+  /** Whether it has vectors, and each of its graphs is left to the end of an import. */
+  public boolean awaitsEndOfImport() {
+    return unlinkedVectors() > 0 && graphs().stream().noneMatch(ShardVectors::wantsGraphNow);
+  }
+
   /** Whether a graph is being built in bulk, or more vectors than a limit wait for inserts. */
   public boolean needsHelpToLink(int backlogMax) {
     int waiting = 0;

@@ -425,6 +425,11 @@ public final class ShardVectors implements AutoCloseable {
     return linker.filter(GraphLinker::isPostponed).isPresent();
   }
 
+  /** Whether it has a graph, or is to get one without waiting for the end of an import. */
+  boolean wantsGraphNow() {
+    return linker.filter(present -> !present.awaitsEndOfStream()).isPresent();
+  }
+
   /** Notes that a search has scanned the waiting vectors, since a {@link System#nanoTime}. */
   public void scannedWaiting(long beganNanos) {
     linker.orElseThrow().scanned(beganNanos);
