@@ -177,7 +177,8 @@ final class Effort {
     OrdinalFilter others =
         ordinal -> ordinal != node && graph.isLinked(ordinal) && current.accepts(ordinal);
     var search = new IndexSearch(scratch, exact, copies, size, query, K, others);
-    float[] nearest = search.scanFilteringLate(IntIterator.range(0, size)).distances();
+    float[] nearest =
+        search.scanFilteringLate(IntIterator.range(0, size), graph::isLinked).distances();
     scratch.hide(node);
     for (int level = 0; level <= LEVEL_MAX; level++) {
       int lacking = nearest.length;

@@ -57,9 +57,13 @@ final class IndexSearch {
     return scan(ordinals, byCodes, filter, OrdinalFilter.ALL);
   }
 
-  /** A scan of codes for a filter that accepts most vectors, and costs more than a comparison. */
-  SearchResult scanFilteringLate(IntIterator ordinals) {
-    return scan(ordinals, /* byCodes= */ true, OrdinalFilter.ALL, filter);
+  /**
+   * A scan of codes for a filter that costs more than a comparison.
+   *
+   * @param early a cheap test, which the filter implies
+   */
+  SearchResult scanFilteringLate(IntIterator ordinals, OrdinalFilter early) {
+    return scan(ordinals, /* byCodes= */ true, early, filter);
   }
 
   private SearchResult scan(
