@@ -112,7 +112,7 @@ final class Draft implements AutoCloseable {
       selection.selectLinks(m + m / 2);
       int links = selection.count();
       int kept = order(selection.ordinals(), own, count);
-      if (Padding.isDue(scratch, node, rank -> candidates[byDistance[rank]], count, links, m)) {
+      if (Padding.isDue(scratch, node, rank -> candidates[byDistance[rank]], own, links, m)) {
         links = Math.min(kept, m);
       }
       // Equal rows have one hash, so a blurred node may have few own candidates.
