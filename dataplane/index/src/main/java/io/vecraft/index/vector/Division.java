@@ -25,6 +25,15 @@ final class Division implements AutoCloseable {
   /** A node and so many others of its leaf are offered to each other. */
   private static final int NEAREST = 4;
 
+  /** Two nodes are twins within this share of the usual squared distance in their leaf. */
+  private static final float TWINS = 1 / 3f;
+
+  /** A node is crowded if so many of its nearest are its twins. */
+  private static final int CROWD = 2;
+
+  /** The usual distance is the median of so many pairs. */
+  private static final int PAIRS = 7;
+
   private final MatrixRows rows;
   private final Reservoirs reservoirs;
   private final Graph locks;
@@ -38,6 +47,8 @@ final class Division implements AutoCloseable {
   private final int[] offers = new int[2 * keys.length];
 
   private final int[] ends = new int[LEAF_MAX];
+  private final int[] leading = new int[LEAF_MAX];
+  private final int[] uncrowded = new int[LEAF_MAX];
 
   Division(MatrixRows rows, Reservoirs reservoirs, Graph locks, MatrixKernel kernel) {
     this.rows = rows;
@@ -132,29 +143,89 @@ final class Division implements AutoCloseable {
     }
   }
 
+  /**
+   * Versions of one text would be offered only each other. So one of each such crowd also gets the
+   * nearest in the leaf without the others, and other leaves choose another one.
+   */
   private void offerNearest(int[] nodes) {
     int count = nodes.length;
     if (count < 2) {
       return;
     }
+    System.arraycopy(nodes, 0, leaf.nodes, 0, count);
+    offerNearest(count, count);
+    float twins = count > PAIRS ? TWINS * usualDistance(count) : 0;
+    int salt = nodes[0] + count;
+    for (int asked = count; asked > 0 && count > NEAREST; ) {
+      int crowded = 0;
+      int others = 0;
+      for (int place = 0; place < count; place++) {
+        if (place >= asked || Float.intBitsToFloat(keys[place * (NEAREST + 1) + CROWD]) >= twins) {
+          uncrowded[others++] = leaf.nodes[place];
+        } else if (leadsItsTwins(place, twins, salt)) {
+          leading[crowded++] = leaf.nodes[place];
+        }
+      }
+      if (crowded == 0 || crowded + others == count || crowded + others < 2) {
+        return;
+      }
+      System.arraycopy(leading, 0, leaf.nodes, 0, crowded);
+      System.arraycopy(uncrowded, 0, leaf.nodes, crowded, others);
+      asked = crowded;
+      count = crowded + others;
+      offerNearest(asked, count);
+    }
+  }
+
+  private float usualDistance(int count) {
+    long[] sample = new long[PAIRS + 1];
+    Arrays.setAll(sample, i -> leaf.matrixRows[i * count / sample.length]);
+    float[] all = kernel.distances(sample, PAIRS);
+    float[] pairs = new float[PAIRS];
+    for (int i = 0; i < PAIRS; i++) {
+      pairs[i] = all[(i + 1) * MatrixKernel.BLOCK + i];
+    }
+    Arrays.sort(pairs);
+    return pairs[PAIRS / 2];
+  }
+
+  /** Whether a node comes before its nearest twins, in an order that differs between leaves. */
+  private boolean leadsItsTwins(int place, float twins, int salt) {
+    for (int at = place * (NEAREST + 1); at < (place + 1) * (NEAREST + 1); at++) {
+      if (Float.intBitsToFloat(keys[at]) < twins
+          && shuffled(MatrixKernel.place(keys[at]), salt) < shuffled(place, salt)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private int shuffled(int place, int salt) {
+    return (leaf.nodes[place] + salt) * 0x9E3779B9;
+  }
+
+  /** Finds the nearest for the first places of the leaf, among its first {@code count}. */
+  private void offerNearest(int asked, int count) {
     // A node is among its own nearest.
     int k = Math.min(NEAREST + 1, count);
-    System.arraycopy(nodes, 0, leaf.nodes, 0, count);
-    rows.addresses(nodes, count, leaf.matrixRows);
-    kernel.nearest(leaf.matrixRows, count, leaf.matrixRows, count, k, keys);
+    rows.addresses(leaf.nodes, count, leaf.matrixRows);
+    kernel.nearest(leaf.matrixRows, asked, leaf.matrixRows, count, k, keys);
     reservoirs.load(leaf, count);
-    listOffers(count, k);
+    listOffers(asked, count, k);
     for (int place = 0; place < count; place++) {
-      synchronized (locks.lock(nodes[place])) {
-        reservoirs.offer(leaf, place, offers, place == 0 ? 0 : ends[place - 1], ends[place]);
+      int from = place == 0 ? 0 : ends[place - 1];
+      if (from < ends[place]) {
+        synchronized (locks.lock(leaf.nodes[place])) {
+          reservoirs.offer(leaf, place, offers, from, ends[place]);
+        }
       }
     }
   }
 
   /** Each pair is offered in both directions. */
-  private void listOffers(int count, int k) {
+  private void listOffers(int asked, int count, int k) {
     Arrays.fill(ends, 0, count, 0);
-    for (int place = 0; place < count; place++) {
+    for (int place = 0; place < asked; place++) {
       for (int at = place * k; at < (place + 1) * k; at++) {
         int other = MatrixKernel.place(keys[at]);
         if (other != place) {
@@ -168,7 +239,7 @@ final class Division implements AutoCloseable {
       ends[place] = begin;
       begin += size;
     }
-    for (int place = 0; place < count; place++) {
+    for (int place = 0; place < asked; place++) {
       for (int at = place * k; at < (place + 1) * k; at++) {
         int other = MatrixKernel.place(keys[at]);
         if (other != place) {

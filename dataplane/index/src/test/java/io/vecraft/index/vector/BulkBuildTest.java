@@ -158,6 +158,26 @@ class BulkBuildTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(Layout.class)
+  void findsAsMuchAsAnInsertedGraphAmongSeveralVersionsOfEachVector(Layout layout) {
+    float[][] originals = draw(Data.UNIT, COUNT / 3);
+    float[][] vectors = TestVectors.gaussian(random, 6 * originals.length, DIMENSION);
+    for (int i = 0; i < vectors.length; i++) {
+      for (int j = 0; j < DIMENSION; j++) {
+        vectors[i][j] = originals[i % originals.length][j] + 0.015f * vectors[i][j];
+      }
+    }
+    float[][] queries = draw(Data.UNIT, QUERIES);
+    VectorIndexConfig config = config(Metric.COSINE, Quantization.LVQ8, layout);
+    try (VectorIndex built = appended(config, vectors);
+        VectorIndex inserted = Linking.INSERTS.add(VectorIndex.create(config), vectors)) {
+      assertThat(Linking.build(built)).isTrue();
+      assertThat(recall(built, queries, OrdinalFilter.ALL))
+          .isGreaterThanOrEqualTo(recall(inserted, queries, OrdinalFilter.ALL) - 0.002);
+    }
+  }
+
   /** A kill leaves the last checkpoint, so each step gets one. */
   @Test
   void afterEachStepSearchesAreRightAndACheckpointCanBeContinued() throws IOException {
