@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.Eviction;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.pods.Networks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,6 +161,7 @@ class EditedClusterTest implements TellWhy.Teller {
         () -> {
           applyToBareClaim(manifest("Separate", 1));
           await("the refusal", () -> readyMessage().contains("vecraft.io/layout=compact"));
+          checkTheModelOfABudgetForTwoSets();
           delete();
           kubectl("annotate --overwrite pvc " + FIRST_CLAIM + " vecraft.io/layout=compact");
           apply(manifest("Compact", 1));
@@ -166,6 +170,17 @@ class EditedClusterTest implements TellWhy.Teller {
 
     load.end(1);
     checkTheModelOfKubernetes();
+  }
+
+  /** The journal and storage have one Pod each at this point. */
+  private void checkTheModelOfABudgetForTwoSets() throws Exception {
+    var budget = Networks.budgetWithStorage(ClusterNames.of(cluster.resource(), "cluster.local"));
+    budget.setMetadata(new ObjectMetaBuilder().withName("both").build());
+    node.client().resource(budget).inNamespace(namespace).create();
+    await(
+        "the budget expects the Pods of both sets",
+        () -> kubectl("get pdb both -o jsonpath={.status.expectedPods}").strip().equals("2"));
+    kubectl("delete pdb both");
   }
 
   /** The simulation of the operator gives its model these rules. The check ends the cluster. */
