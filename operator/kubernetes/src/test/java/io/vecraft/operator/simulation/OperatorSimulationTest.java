@@ -273,4 +273,15 @@ class OperatorSimulationTest {
         new Commit(Map.of(ETCD_IMAGE, Manifest.BAD_IMAGE)),
         new Action.Settle());
   }
+
+  @Test
+  void aSharedBudgetClosesWhileTheJournalHasNoPod() {
+    keepsTheRules(
+        COMPACT,
+        new Machines(2),
+        new Reapply(Map.of(TOPOLOGY, "Separate", REPLICAS, "3"), List.of()),
+        new Action.Settle(),
+        new Action.ScaleToZero("journal"),
+        new Drain(List.of(1)));
+  }
 }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lowers the disruption budgets of StatefulSets while a ready Pod does not do its work. Kubernetes
@@ -53,7 +54,17 @@ public record Budgets(
     boolean staysClosed = kept.containsKey(name) && away(kept.get(name)) == 0;
     int away =
         health.map(known -> away(pods, unready, known, usual)).orElse(staysClosed ? 0 : usual);
+    if (covered.size() > 1 && hasLostAllPods(sets.get(name))) {
+      away = 0;
+    }
     return budget.edit().editSpec().withNewMaxUnavailable(away).endSpec().build();
+  }
+
+  /** Kubernetes finds the sets of a budget through their Pods, so it would overlook this one. */
+  private static boolean hasLostAllPods(@Nullable StatefulSet set) {
+    return set != null
+        && set.getStatus() != null
+        && Integer.valueOf(0).equals(set.getStatus().getReplicas());
   }
 
   private static boolean covers(PodDisruptionBudget budget, StatefulSet set) {
