@@ -61,10 +61,10 @@ static inline int unvisited(const volatile uint32_t *neighbours, uint32_t slots,
     int slot = __builtin_ctz(slots);
     /* Read once: another thread may change it. A free slot is beyond the marks. */
     uint32_t node = neighbours[slot] - 1;
-    int exists = node < marked;
     keys[count] = estimates[slot];
     nodes[count] = (int32_t)node;
-    count += exists & (marks[exists ? node : 0] != epoch);
+    /* Without this branch, GCC 12 for ARM64 may read the mark also of a node that is too large. */
+    count += node < marked && marks[node] != epoch;
   }
   return count;
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles the native kernel: as the build does, for ARM64, and with sanitizers. */
 class KernelBuildTest {
@@ -42,9 +43,11 @@ class KernelBuildTest {
     assertThat(outcome.output()).contains("no C compiler");
   }
 
-  @Test
+  /** The build uses the higher level. The lower one shows what the next compiler may do at both. */
+  @ParameterizedTest
+  @ValueSource(strings = {"-O2", "-O3"})
   @Tag("last_tier")
-  void neonComputesTheBitsOfThisProcessor() throws Exception {
+  void neonComputesTheBitsOfThisProcessor(String level) throws Exception {
     if (!TestKernels.canBuildAndRun() || System.getProperty("os.arch").equals("aarch64")) {
       return;
     }
@@ -54,7 +57,9 @@ class KernelBuildTest {
       return;
     }
     String arguments =
-        " -std=c11 -O3 -ffp-contract=off -o \"$1/bits\" src/test/c/all_bits.c && %s \"$1/bits\" "
+        " -std=c11 "
+            + level
+            + " -ffp-contract=off -o \"$1/bits\" src/test/c/all_bits.c && %s \"$1/bits\" "
             + Long.getLong("vecraft.seed", 1);
 
     Outcome here = run("${CC:-cc}" + arguments.formatted(""));
