@@ -40,7 +40,9 @@ final class NativeMemory {
   private static final int MADV_COLLAPSE_LINUX = 25;
   private static final Optional<Calls> CALLS = Calls.find();
   private static final Optional<Slots> SLOTS =
-      CALLS.filter(Calls::linux).map(calls -> new Slots(calls::mapSlab, calls::clear));
+      CALLS
+          .filter(Calls::linux)
+          .map(calls -> new Slots(calls.pageBytes, calls::mapSlab, calls::freePages));
 
   private NativeMemory() {}
 
@@ -77,15 +79,24 @@ final class NativeMemory {
     }
   }
 
-  /** Starts to read what is not in memory of a mapped range, which begins at a page. */
+  /** Starts to read what is not in memory of a mapped range. */
   static void willNeed(MemorySegment range) {
     if (CALLS.isPresent()) {
-      int ignored = CALLS.get().advise(range, MADV_WILLNEED);
+      // The system refuses a range that begins within a page.
+      long before = range.address() % CALLS.get().pageBytes;
+      MemorySegment pages =
+          MemorySegment.ofAddress(range.address() - before).reinterpret(before + range.byteSize());
+      int ignored = CALLS.get().advise(pages, MADV_WILLNEED);
     }
   }
 
   private record Calls(
-      MethodHandle mmap, MethodHandle munmap, MethodHandle madvise, int flags, boolean linux) {
+      MethodHandle mmap,
+      MethodHandle munmap,
+      MethodHandle madvise,
+      int flags,
+      boolean linux,
+      int pageBytes) {
     static Optional<Calls> find() {
       String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
       boolean linux = system.contains("linux");
@@ -102,6 +113,8 @@ final class NativeMemory {
         var address = ValueLayout.ADDRESS;
         var size = ValueLayout.JAVA_LONG;
         var number = ValueLayout.JAVA_INT;
+        MethodHandle pageSize =
+            linker.downcallHandle(lookup.findOrThrow("getpagesize"), FunctionDescriptor.of(number));
         return Optional.of(
             new Calls(
                 linker.downcallHandle(
@@ -113,8 +126,11 @@ final class NativeMemory {
                     lookup.findOrThrow("madvise"),
                     FunctionDescriptor.of(number, address, size, number)),
                 flags,
-                linux));
-      } catch (RuntimeException e) {
+                linux,
+                (int) pageSize.invokeExact()));
+      } catch (Error e) {
+        throw e;
+      } catch (Throwable e) {
         LOG.info(
             "anonymous mappings are not to be had, plain allocation is used: {}", e.toString());
         return Optional.empty();
@@ -158,16 +174,14 @@ final class NativeMemory {
       }
     }
 
-    /** Frees the pages of a slot, which reads as zeros then. */
-    void clear(MemorySegment slot) {
-      if (advise(slot, MADV_DONTNEED_LINUX) != 0) {
-        // Locked memory is not given back.
-        slot.fill((byte) 0);
-      }
+    /** Frees the pages of a slot, which reads as zeros then; false for locked memory. */
+    boolean freePages(MemorySegment slot) {
+      boolean freed = advise(slot, MADV_DONTNEED_LINUX) == 0;
       if (slot.byteSize() >= HUGE_PAGE_BYTES) {
         // Else the slot would stay a mapping apart from its slab.
         int ignored = advise(slot, MADV_NOHUGEPAGE_LINUX);
       }
+      return freed;
     }
 
     private int advise(MemorySegment segment, int advice) {

@@ -5,20 +5,21 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * Memory in slots, many of which share one mapping (a slab): a process may have some 65,000
  * mappings only, and a shard has a dozen stores. The size of a slot is a power of two; slots of one
  * size are in slabs of their own, and a freed slot is used again for the same size.
  *
- * <p>Slabs are never unmapped. A slot that is not in use holds no memory, only addresses.
+ * <p>Slabs are never unmapped. A slot that is not in use holds no memory, only addresses, unless it
+ * is smaller than a page.
  *
  * <p>Invariant: the bytes of a slot that is not in use are zero. Thread-safe.
  */
 final class Slots {
-  /** The smallest slot: a page. */
+  /** The smallest slot: the smallest page of any system. */
   static final long BYTES_MIN = 4 << 10;
 
   /** The largest slot: a chunk of a {@link RowStore}. */
@@ -33,18 +34,24 @@ final class Slots {
   private static final int PER_SLAB = 64;
   private static final long SLAB_BYTES_MIN = 4 << 20;
 
+  private final long pageBytes;
   private final LongFunction<Optional<MemorySegment>> map;
-  private final Consumer<MemorySegment> clear;
+  private final Predicate<MemorySegment> freePages;
   private final Size[] sizes;
 
   /**
    * @param map returns zeroed memory of so many bytes, which stays mapped for good; empty if the
    *     system refuses it
-   * @param clear zeroes a slot and gives its memory back to the system
+   * @param freePages gives whole pages back to the system, so that they read as zeros; false if the
+   *     system refuses
    */
-  Slots(LongFunction<Optional<MemorySegment>> map, Consumer<MemorySegment> clear) {
+  Slots(
+      long pageBytes,
+      LongFunction<Optional<MemorySegment>> map,
+      Predicate<MemorySegment> freePages) {
+    this.pageBytes = pageBytes;
     this.map = map;
-    this.clear = clear;
+    this.freePages = freePages;
     this.sizes = new Size[index(BYTES_MAX) + 1];
     for (int i = 0; i < sizes.length; i++) {
       sizes[i] = new Size(BYTES_MIN << i);
@@ -110,7 +117,10 @@ final class Slots {
   }
 
   private void free(Size size, MemorySegment slot) {
-    clear.accept(slot);
+    // With pages of 16 or 64 KiB, freeing the page of a small slot would zero the slots after it.
+    if (size.bytes < pageBytes || !freePages.test(slot)) {
+      slot.fill((byte) 0);
+    }
     synchronized (size) {
       size.free.push(slot);
     }

@@ -67,7 +67,7 @@ class AllMemoryTest {
   @Test
   void aFreedSlotIsNotReusedAtOnce() {
     try (Arena slabs = Arena.ofConfined()) {
-      var slots = new Slots(bytes -> Optional.of(slabs.allocate(bytes, 4096)), _ -> {});
+      var slots = new Slots(4096, bytes -> Optional.of(slabs.allocate(bytes, 4096)), _ -> true);
       List<Long> used = new ArrayList<>();
       for (int i = 0; i < Slots.QUARANTINED + 2; i++) {
         try (Arena arena = Arena.ofConfined()) {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("disk")
 class SlotsTest {
@@ -24,12 +26,25 @@ class SlotsTest {
 
   private record Piece(Arena arena, MemorySegment memory, byte mark) {}
 
-  @Test
-  void piecesAreZeroAtFirstAndNeverShareBytes() {
+  /** As {@code madvise} does, it refuses a part of a page, and rounds the length up. */
+  private static boolean freePages(MemorySegment range, long pageBytes) {
+    if (range.address() % pageBytes != 0) {
+      return false;
+    }
+    range.reinterpret(Math.ceilDiv(range.byteSize(), pageBytes) * pageBytes).fill((byte) 0);
+    return true;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {4 << 10, 16 << 10, 64 << 10})
+  void piecesAreZeroAtFirstAndNeverShareBytes(long pageBytes) {
     Random random = new Random(5);
     try (Arena slabs = Arena.ofShared()) {
       var slots =
-          new Slots(bytes -> Optional.of(slabs.allocate(bytes, 4096)), slot -> slot.fill((byte) 0));
+          new Slots(
+              pageBytes,
+              bytes -> Optional.of(slabs.allocate(bytes, pageBytes)),
+              slot -> freePages(slot, pageBytes));
       List<Piece> pieces = new ArrayList<>();
       for (int i = 1; i < 2_000; i++) {
         if (pieces.size() > 100 || (!pieces.isEmpty() && random.nextInt(3) == 0)) {
@@ -64,7 +79,7 @@ class SlotsTest {
     try (Arena arena = Arena.ofShared()) {
       List<Optional<MemorySegment>> answers =
           new ArrayList<>(List.of(Optional.empty(), Optional.of(arena.allocate(4 << 20, 4096))));
-      var slots = new Slots(bytes -> answers.removeFirst(), slot -> {});
+      var slots = new Slots(4096, bytes -> answers.removeFirst(), _ -> true);
       assertThat(slots.allocate(arena, 100)).isEmpty();
       assertThat(slots.allocate(arena, 100)).isPresent();
     }
