@@ -206,6 +206,8 @@ final class Copies implements AutoCloseable {
 
   private int ring(int ordinal, int direction, int node) {
     int linked = ordinal < rings.capacity() ? rings.getInt(ordinal, direction) : 0;
+    // A thread that sees a copy in a list must see the copy's own row, or the list would end there.
+    VarHandle.acquireFence();
     return linked == 0 ? node : linked - 1;
   }
 

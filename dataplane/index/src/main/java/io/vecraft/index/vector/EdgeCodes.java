@@ -206,6 +206,15 @@ final class EdgeCodes implements AutoCloseable {
   }
 
   /**
+   * A walk calls this between reading the neighbours in a row and reading their own rows, as {@link
+   * Graph#links(int, int, int[])} does for links. One fence for a row costs ARM less than one for
+   * each neighbour, and it covers the native kernel.
+   */
+  static void acquireNeighbours() {
+    VarHandle.acquireFence();
+  }
+
+  /**
    * Says that a node has codes of all its links; later ones get theirs when they are linked.
    *
    * @param from the node's vector, rotated

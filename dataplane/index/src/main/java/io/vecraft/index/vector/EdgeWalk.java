@@ -280,6 +280,7 @@ final class EdgeWalk {
       int slots = query.estimate(row, block, score, Math.min(reach, beam.bound()));
       query.kernel.offer(codes.block(row, block), slots, scratch.marks(), beam);
     }
+    EdgeCodes.acquireNeighbours();
   }
 
   /** Offers the links of a node without codes, with their scores. */

@@ -183,28 +183,38 @@ final class Graph implements AutoCloseable {
     return LOCKS[ordinal & (LOCKS.length - 1)];
   }
 
+  /**
+   * A thread that sees a state also sees what was written before {@link #linked} or {@link
+   * #copied}.
+   */
+  private byte state(int ordinal) {
+    byte state = states.getByte(ordinal, 0);
+    VarHandle.acquireFence();
+    return state;
+  }
+
   /** Whether a search through the graph finds the vector. */
   boolean isLinked(int ordinal) {
-    return (states.getByte(ordinal, 0) & LINKED) != 0;
+    return (state(ordinal) & LINKED) != 0;
   }
 
   /** Whether the vector has links. */
   boolean isNode(int ordinal) {
-    return states.getByte(ordinal, 0) == LINKED;
+    return state(ordinal) == LINKED;
   }
 
   /** Whether the vector shares the node of an equal one. */
   boolean isCopy(int ordinal) {
-    return states.getByte(ordinal, 0) == COPY;
+    return state(ordinal) == COPY;
   }
 
   boolean isLinking(int ordinal) {
-    return states.getByte(ordinal, 0) == LINKING;
+    return state(ordinal) == LINKING;
   }
 
   /** Whether the vector is linked or being linked. */
   boolean isTaken(int ordinal) {
-    return states.getByte(ordinal, 0) != 0;
+    return state(ordinal) != 0;
   }
 
   /**
@@ -254,7 +264,7 @@ final class Graph implements AutoCloseable {
           && ordinal % Long.BYTES == 0
           && (eightStates(ordinal) & NO_COPIES) == 0) {
         ordinal += Long.BYTES;
-      } else if (states.getByte(ordinal, 0) == COPY) {
+      } else if (state(ordinal) == COPY) {
         return ordinal;
       } else {
         ordinal++;
@@ -305,6 +315,8 @@ final class Graph implements AutoCloseable {
       }
       into[count++] = (link & ~SELECTED) - 1;
     }
+    // ARM may otherwise read the size of a store first, and take a new node for one beyond its end.
+    VarHandle.acquireFence();
     return count;
   }
 

@@ -1,7 +1,6 @@
 package io.vecraft.index.vector;
 
 import io.vecraft.index.vector.Paths.Dropped;
-import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -285,7 +284,6 @@ final class GraphWalk {
         nodes[count++] = other;
       }
     }
-    VarHandle.acquireFence();
     return Arrays.copyOf(nodes, count);
   }
 

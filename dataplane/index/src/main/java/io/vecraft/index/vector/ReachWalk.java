@@ -236,6 +236,7 @@ final class ReachWalk {
         int slots = query.estimate(row, block, loadingScore, reach);
         frontier.addUnseen(query.codes.block(row, block), slots, query.estimates, scratch.marks());
       }
+      EdgeCodes.acquireNeighbours();
       return;
     }
     int count = graph.links(0, loading, scratch.links);
