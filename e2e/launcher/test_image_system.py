@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import lzma
 import os
+import runpy
 import shutil
 import subprocess
 from pathlib import Path
@@ -60,6 +62,24 @@ def test_a_missing_library_stops_the_build(tmp_path: Path) -> None:
     done = lay_out(tmp_path / "root", library)
     assert done.returncode == 1
     assert "libjvm.so needs libelsewhere.so which this machine lacks" in done.stderr
+
+
+def test_an_unknown_platform_is_refused(program: Program) -> None:
+    done = program.run("image", "--platform", "linux/s390x", code=1)
+    assert "--platform is linux/amd64 or linux/arm64, not 'linux/s390x'" in done.stderr
+
+
+def test_a_package_of_debian_must_have_the_digest_of_the_index(tmp_path: Path) -> None:
+    download = runpy.run_path(str(SYSTEM.with_name("debian.py")))["download"]
+    fields = "Package: base-files\nVersion: 1\nFilename: base.deb\nSHA256: " + "0" * 64
+    index = tmp_path / "archive/dists/trixie/main/binary-arm64/Packages.xz"
+    index.parent.mkdir(parents=True)
+    index.write_bytes(lzma.compress(f"{fields}\n\n".encode()))
+    (tmp_path / "archive/base.deb").write_text("damaged")
+    download.__globals__["ARCHIVE"] = (tmp_path / "archive").as_uri()
+    with pytest.raises(SystemExit, match="does not have the digest"):
+        download("arm64", tmp_path / "packages")
+    assert not list((tmp_path / "packages").iterdir())
 
 
 @pytest.mark.last_tier

@@ -26,6 +26,9 @@
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><scope>runtime</scope></dependency>
+    <!-- It brings only the library of the machine that builds, and an image may be for another one. -->
+    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-aarch64</artifactId><version>${brotli4j.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-x86_64</artifactId><version>${brotli4j.version}</version><scope>runtime</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -5,9 +5,7 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,38 +21,12 @@ import java.util.zip.ZipOutputStream;
  * Copies the jars of the program without what it cannot use on this machine: {@code java
  * SlimJars.java INTO PROGRAM.jar ...}.
  *
- * <p>It leaves out native libraries of other platforms, classes for earlier versions of Java, files
- * that only other tools read, {@link UnusedClasses} and {@link LocalNames}. The native libraries of
- * local models go to {@code INTO/models}, because they are an optional part. It also raises {@link
- * OldClasses}. Everything else stays as it is, licences and notices included.
+ * <p>It leaves out {@link ForeignCode}, classes for earlier versions of Java, files that only other
+ * tools read, {@link UnusedClasses} and {@link LocalNames}. The native libraries of local models go
+ * to {@code INTO/models}, because they are an optional part. It also raises {@link OldClasses}.
+ * Everything else stays as it is, licences and notices included.
  */
 final class SlimJars {
-  private static final Set<String> SYSTEMS =
-      Set.of(
-          "linux", "osx", "mac", "macos", "darwin", "win", "windows", "freebsd", "openbsd", "aix",
-          "sunos");
-  private static final Set<String> PROCESSORS =
-      Set.of(
-          "amd64",
-          "aarch64",
-          "x86",
-          "i386",
-          "arm",
-          "armv5",
-          "armv6",
-          "armv7",
-          "ppc",
-          "ppc64",
-          "ppc64le",
-          "riscv64",
-          "loongarch64",
-          "mips64",
-          "s390x");
-
-  /** A Linux without the GNU C library. */
-  private static final Set<String> OTHER_LINUX = Set.of("musl", "android");
-
-  private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|dylib|jnilib|a)");
   private static final Pattern VERSIONED = Pattern.compile("META-INF/versions/(\\d+)/(.+)");
 
   /**
@@ -103,15 +75,14 @@ final class SlimJars {
 
   public static void main(String[] arguments) throws IOException {
     Path into = Files.createDirectories(Path.of(arguments[0]));
-    Set<String> foreign = foreign();
     Set<Path> jars = withClassPath(List.of(arguments).subList(1, arguments.length));
     jars.removeIf(jar -> {
       String name = jar.getFileName().toString();
-      return names(name, foreign) || UNUSED_JARS.stream().anyMatch(name::startsWith);
+      return ForeignCode.isJar(jar) || UNUSED_JARS.stream().anyMatch(name::startsWith);
     });
     Set<String> unused = UnusedClasses.of(jars);
     for (Path jar : jars) {
-      copy(jar, into.resolve(jar.getFileName().toString()), foreign, unused);
+      copy(jar, into.resolve(jar.getFileName().toString()), unused);
     }
   }
 
@@ -131,33 +102,7 @@ final class SlimJars {
     return jars;
   }
 
-  /** The words in a path that say that a file is for another platform than this one. */
-  private static Set<String> foreign() {
-    String system = System.getProperty("os.name").toLowerCase(Locale.ROOT);
-    Set<String> own =
-        system.startsWith("mac") ? Set.of("osx", "mac", "macos", "darwin") : Set.of(system);
-    Set<String> foreign = new HashSet<>(SYSTEMS);
-    foreign.addAll(PROCESSORS);
-    foreign.addAll(OTHER_LINUX);
-    foreign.removeAll(own);
-    foreign.remove(normal(System.getProperty("os.arch")));
-    return foreign;
-  }
-
-  private static boolean names(String path, Set<String> words) {
-    return !Collections.disjoint(Set.copyOf(List.of(normal(path).split("[^a-z0-9]+"))), words);
-  }
-
-  /** One word for each processor: Java itself calls it amd64 on Linux and x86_64 on macOS. */
-  private static String normal(String text) {
-    return text.toLowerCase(Locale.ROOT)
-        .replace("x86_64", "amd64")
-        .replace("-x64", "-amd64")
-        .replace("aarch_64", "aarch64");
-  }
-
-  private static void copy(Path jar, Path target, Set<String> foreign, Set<String> unused)
-      throws IOException {
+  private static void copy(Path jar, Path target, Set<String> unused) throws IOException {
     try (JarFile source = new JarFile(jar.toFile());
         ZipOutputStream out =
             new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
@@ -169,14 +114,14 @@ final class SlimJars {
             || BETWEEN_QDRANT_NODES.matcher(name).matches()
             || unused.contains(name)
             || UnusedClasses.isOmitted(jar.toString(), name)
-            || (NATIVE.matcher(name).matches() && names(name, foreign))
+            || ForeignCode.isEntry(name)
             || isReplaced(name, newest)) {
           continue;
         }
         byte[] content = source.getInputStream(entry).readAllBytes();
         if (MODEL_RUNTIME.stream().anyMatch(name::startsWith)) {
           // The others are folders and symbols for debuggers.
-          if (NATIVE.matcher(name).matches() && !name.contains(".dSYM/")) {
+          if (ForeignCode.NATIVE.matcher(name).matches() && !name.contains(".dSYM/")) {
             Path folder = Files.createDirectories(target.resolveSibling("models"));
             Files.write(folder.resolve(name.substring(name.lastIndexOf('/') + 1)), content);
           }

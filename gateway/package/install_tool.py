@@ -1,4 +1,4 @@
-"""Installs a tool of tools.ini from conda-forge, without root. The script tool calls it.
+"""Installs a tool of tools.ini from conda-forge or PyPI, without root. The script tool calls it.
 
 install_tool.py NAME FOLDER    FOLDER/NAME appears only when it is complete
 """
@@ -19,16 +19,26 @@ HERE = Path(__file__).resolve().parent
 RATTLER = "py-rattler==0.30.0"
 
 
+def described(name: str) -> configparser.SectionProxy:
+    tools = configparser.ConfigParser()
+    tools.read(HERE / "tools.ini")
+    return tools[name]
+
+
+def pip_install(python: Path | str, *arguments: Path | str) -> None:
+    pip = ["-m", "pip", "install", "-q", "--disable-pip-version-check", "--only-binary=:all:"]
+    # pip has its own list of authorities, and some versions ignore SSL_CERT_FILE.
+    if (authorities := os.environ.get("SSL_CERT_FILE")) and "PIP_CERT" not in os.environ:
+        pip += ["--cert", authorities]
+    subprocess.run([python, "-I", *pip, *arguments], check=True)
+
+
 def installer(venv: Path) -> Path:
     """Returns the Python of an environment that has py-rattler."""
     python, stamp = venv / "bin/python", venv / RATTLER
     if not (stamp.exists() and python.exists()):
         subprocess.run([sys.executable, "-I", "-m", "venv", "--clear", venv], check=True)
-        pip = ["-m", "pip", "install", "-q", "--disable-pip-version-check", "--only-binary=:all:"]
-        # pip has its own list of authorities, and some versions ignore SSL_CERT_FILE.
-        if (authorities := os.environ.get("SSL_CERT_FILE")) and "PIP_CERT" not in os.environ:
-            pip += ["--cert", authorities]
-        subprocess.run([python, "-I", *pip, RATTLER], check=True)
+        pip_install(python, RATTLER)
         stamp.touch()
     return python
 
@@ -37,9 +47,7 @@ async def download(name: str, staged: Path, final: Path, cache: Path) -> None:
     """Unpacks the tool into `staged`, with the paths in its files set to `final`."""
     import rattler  # type: ignore[import-not-found, unused-ignore]
 
-    tools = configparser.ConfigParser()
-    tools.read(HERE / "tools.ini")
-    tool = tools[name]
+    tool = described(name)
     digest = tool.get(str(rattler.Subdir.current()))
     # rattler refuses a download whose digest differs from that of the record.
     records = await rattler.solve(
@@ -80,7 +88,8 @@ def install(name: str, folder: Path) -> None:
             fcntl.flock(lock, fcntl.LOCK_EX)
         if (folder / name).exists():
             return
-        print(f"Installing {name} from conda-forge into {folder / name} ...", flush=True)
+        source = "PyPI" if "wheel" in described(name) else "conda-forge"
+        print(f"Installing {name} from {source} into {folder / name} ...", flush=True)
         python = installer(folder / "installer")
         # The second half inherits the lock, and is the same process, so a signal ends it.
         os.set_inheritable(lock.fileno(), True)
@@ -92,7 +101,12 @@ def install_locked(name: str, folder: Path) -> None:
     # An installation that was killed has left it.
     shutil.rmtree(part, ignore_errors=True)
     try:
-        asyncio.run(download(name, part / name, folder / name, part / "cache"))
+        if wheel := described(name).get("wheel"):
+            pip_install(sys.executable, "--no-compile", "--target", part / name, wheel)
+            (part / name / "bin").mkdir(exist_ok=True)
+            (part / name / "bin" / name).symlink_to(Path("..", described(name)["program"]))
+        else:
+            asyncio.run(download(name, part / name, folder / name, part / "cache"))
         if name == "jdk":
             trust_like_the_system(part / "jdk/lib/jvm")
         (part / name).rename(folder / name)

@@ -22,10 +22,14 @@
     <layers>${project.build.directory}/layers</layers>
   </properties>
 
-  <!-- Built before. Not of runtime scope: its jars come with the layers, and Jib would add them once more. -->
+  <!-- Built before. Their jars come with the layers. Jib would add those of runtime scope once more, also those for other platforms. -->
   <dependencies>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-operator</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-operator</artifactId><version>${project.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -43,6 +47,7 @@
               <executable>${project.basedir}/layers</executable>
               <arguments>
                 <argument>${java.home}</argument>
+                <argument>${image.architecture}</argument>
                 <argument>${layers}</argument>
                 <argument>${project.basedir}/../../gateway/program/target/dist/lib</argument>
                 <argument>${project.basedir}/../kubernetes/target/dist/lib</argument>
@@ -110,4 +115,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- Without a choice, the image is for the processor of this machine. -->
+  <profiles>
+    <profile>
+      <id>image-on-arm</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties><image.architecture>arm64</image.architecture></properties>
+    </profile>
+  </profiles>
 </project>
