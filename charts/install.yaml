@@ -245,7 +245,7 @@ spec:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               preference:
-                matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64]}]
+                matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64, arm64]}]
 ---
 # Kubernetes adds these rights to its roles view, edit and admin.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -52,8 +52,15 @@ jobs:
           for platform in built/*; do cp "$platform"/* release/; done
           cat built/*/SHA256SUMS >release/SHA256SUMS
           cd release && sha256sum -c SHA256SUMS
-      - name: Publish the image
+      - name: Publish one image for both platforms
         run: |
           docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$(docker load -q -i release/vecraft-image-*.tar | sed -n 's/^Loaded image: //p')"
+          for archive in release/vecraft-image-*.tar; do
+            image=$(docker load -q -i "$archive" | sed -n 's/^Loaded image: //p')
+            architecture=$(docker image inspect -f '{{.Architecture}}' "$image")
+            docker tag "$image" "$image-$architecture"
+            docker push "$image-$architecture"
+          done
+          docker manifest create "$image" "$image-amd64" "$image-arm64"
+          docker manifest push "$image"
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes release/*

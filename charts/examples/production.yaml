@@ -13,9 +13,6 @@ spec:
     credentialsSecret: archive
   restore:
     ifArchived: true
-  pods:
-    # The image is for x86-64 only.
-    nodeSelector: {kubernetes.io/arch: amd64}
   etcd:
     managed:
       resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 512Mi}}

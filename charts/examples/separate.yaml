@@ -12,9 +12,6 @@ spec:
     credentialsSecret: archive
   restore:
     ifArchived: true
-  pods:
-    # The image is for x86-64 only.
-    nodeSelector: {kubernetes.io/arch: amd64}
   etcd:
     managed:
       replicas: 3

@@ -29,13 +29,13 @@ resources:
 # Settings of the operator's Pods.
 nodeSelector: {}
 tolerations: []
-# The image is for x86-64 only.
+# The image of a release runs on both of these processors.
 affinity:
   nodeAffinity:
     preferredDuringSchedulingIgnoredDuringExecution:
       - weight: 100
         preference:
-          matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64]}]
+          matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64, arm64]}]
 podAnnotations: {}
 # Leave the user and the group of the operator's Pods to the platform, as OpenShift requires. Clusters have
 # spec.pods.platformUser for theirs.
