@@ -11,7 +11,7 @@ import signal
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -47,8 +47,9 @@ def free_port() -> int:
 class Program:
     """Runs the launcher in one directory; close() kills the servers that still run."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, launcher: Sequence[str] = (LAUNCHER,)) -> None:
         self.directory = directory
+        self.launcher = launcher
         self._servers: list[Server] = []
 
     def environment(self, changes: Environment | None = None) -> dict[str, str]:
@@ -61,7 +62,7 @@ class Program:
     ) -> subprocess.CompletedProcess[str]:
         """Runs a command and asserts its exit code, unless `code` is None."""
         done = subprocess.run(
-            [LAUNCHER, *map(str, arguments)],
+            [*self.launcher, *map(str, arguments)],
             cwd=self.directory,
             env=self.environment(env),
             stdin=subprocess.DEVNULL,
@@ -76,10 +77,14 @@ class Program:
 
     def serve(self, *options: object, env: Environment | None = None, port: int = 0) -> Server:
         """Starts `vecraft standalone`, by default on a free port, and returns when it is ready."""
-        options = ("--port", port, *options)
-        server = Server(self, self.directory / f"server-{len(self._servers)}.log", options, env)
-        self._servers.append(server)
+        server = self.start("standalone", "--port", port, *options, env=env)
         server.await_ready()
+        return server
+
+    def start(self, *arguments: object, env: Environment | None = None) -> Server:
+        """Starts a command that serves, and does not wait for it."""
+        server = Server(self, self.directory / f"server-{len(self._servers)}.log", arguments, env)
+        self._servers.append(server)
         return server
 
     def close(self) -> None:
@@ -88,19 +93,19 @@ class Program:
 
 
 class Server:
-    """A process of `vecraft standalone`."""
+    """A process of `vecraft standalone`, or of a role of a cluster."""
 
     endpoint: str
 
     def __init__(
-        self, program: Program, log: Path, options: tuple[object, ...], env: Environment | None
+        self, program: Program, log: Path, arguments: tuple[object, ...], env: Environment | None
     ) -> None:
         self._program = program
         self._log = log
         self.http = httpx.Client(timeout=TIMEOUT_S, trust_env=False)
         with log.open("wb") as output:
             self.process = subprocess.Popen(
-                [LAUNCHER, "standalone", *map(str, options)],
+                [*program.launcher, *map(str, arguments)],
                 cwd=program.directory,
                 env=program.environment(env),
                 stdin=subprocess.DEVNULL,

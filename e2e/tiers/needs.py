@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import enum
 import os
+import platform
 import shutil
 import subprocess
 from pathlib import Path
@@ -29,6 +30,7 @@ class Need(enum.Enum):
     NGINX = "nginx is not installed"
     HAPROXY = "HAProxy is not installed"
     NPM = "npm is not installed"
+    QEMU = "this is not Linux on x86-64 with qemu-aarch64 (install qemu-user)"
     PGBOUNCER = "there is no PgBouncer (install it, or name the program in VECRAFT_PGBOUNCER)"
     POSTGRES = "there is no PostgreSQL (install it, or name its folder bin in VECRAFT_POSTGRES)"
 
@@ -36,6 +38,8 @@ class Need(enum.Enum):
         """Installs a missing program if it can, and names it to the processes of this run."""
         if self is Need.POSTGRES:
             return bool(postgres_folders())
+        if self is Need.QEMU:
+            return platform.machine() == "x86_64" and shutil.which("qemu-aarch64") is not None
         if self is Need.ENGINE:
             return _engine_answers()
         variable, usual = f"VECRAFT_{self.name}", self.name.lower().replace("_", "-")

@@ -62,7 +62,7 @@ class Suite:
 
 HALVES = ("local", "kubernetes")
 DIVIDED_BY_FILE = ("launcher", "console", "follow")
-WITH_PYTEST = ("python/client", "python/package", "applications", *DIVIDED_BY_FILE)
+WITH_PYTEST = ("python/client", "python/package", "applications", "arm", *DIVIDED_BY_FILE)
 
 # These modules run their other tests also without etcd.
 TAGGED_ETCD = ("journal/catalog", "gateway/cli", "operator/kubernetes")
@@ -86,6 +86,7 @@ FROM_OUTSIDE = (
     Suite("api", Tier.ALL, in_memory=True),
     Suite("integrations", Tier.ALL, (Need.NPM,), in_memory=True),
     Suite("applications", Tier.ALL, APPLICATIONS, Lane.ALONE, in_memory=True),
+    Suite("arm", Tier.ALL, (Need.QEMU, Need.ETCD), Lane.ALONE),
     Suite("package", Tier.ALL, lane=Lane.PACKAGE),
     Suite("cluster", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
     Suite("cluster-scripts", Tier.ALL, (Need.ETCD,), Lane.CLUSTER),
