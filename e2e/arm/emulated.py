@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import tarfile
 from pathlib import Path
@@ -19,6 +20,12 @@ CPU part\t: 0xd0c
 CPU revision\t: 1
 
 """
+
+
+def can_report_larger_pages() -> bool:
+    """QEMU 9 ignores the option for the size of pages, and QEMU 10.2 refuses it."""
+    version = subprocess.check_output(["qemu-aarch64", "--version"], text=True)
+    return int(re.findall(r"version (\d+)", version)[0]) < 9
 
 
 class Image:
@@ -38,7 +45,8 @@ class Image:
         """The start of a command that runs a program with the image's libraries and variables."""
         # The image's folder for models would be this machine's /tmp.
         variables = [each for each in self.config["config"]["Env"] if "HF_HOME" not in each]
-        options = ["-cpu", PROCESSOR, "-p", str(page_kib << 10), "-L", str(self.root)]
+        options = ["-cpu", PROCESSOR, "-L", str(self.root)]
+        options += ["-p", str(page_kib << 10)] * can_report_larger_pages()
         return ["env", *variables, "qemu-aarch64", *options]
 
     def launcher(self, page_kib: int) -> list[str]:

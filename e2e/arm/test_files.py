@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import struct
 import subprocess
 import zipfile
@@ -11,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from emulated import Image
+from emulated import Image, can_report_larger_pages
 from program import HOME, SEED
 
 ELF = b"\x7fELF"
@@ -129,3 +130,23 @@ def test_the_compiler_of_its_kernel_computes_the_bits_of_x86(image: Image, tmp_p
     here = subprocess.check_output([tmp_path / "x86", str(SEED)], text=True)
     assert "matrices" in here
     assert image.run(tmp_path / "arm", SEED).stdout == here
+
+
+def test_its_programs_see_the_larger_pages_of_the_suite(image: Image) -> None:
+    command = [*image.qemu(64), "-E", "LD_SHOW_AUXV=1", image.root / "opt/java/bin/java"]
+    shown = subprocess.run([*command, "--version"], capture_output=True, text=True).stdout
+    expected = 65536 if can_report_larger_pages() else 4096
+    assert re.findall(r"AT_PAGESZ: +(\d+)", shown)[:1] == [str(expected)]
+
+
+def test_huge_pages_of_512_mib_do_not_enlarge_its_heap(image: Image) -> None:
+    settings = image.root / "sys/kernel/mm/transparent_hugepage"
+    settings.mkdir(parents=True)
+    try:
+        (settings / "enabled").write_text("always [madvise] never\n")
+        (settings / "hpage_pmd_size").write_text(f"{512 << 20}\n")
+        flags = [f"@{image.root}/opt/vecraft/server.args", "-Xmx256m", "-XX:+PrintFlagsFinal"]
+        shown = image.run("opt/java/bin/java", *flags, "--version").stdout
+    finally:
+        shutil.rmtree(image.root / "sys")
+    assert re.findall(r" MaxHeapSize += (\d+)", shown) == [str(256 << 20)]

@@ -157,8 +157,9 @@ def prepare(runner: Runner, chosen: list[Unit], maven: list[str]) -> bool:
 
     def with_java() -> None:
         # It comes first, because the build must leave the jars and the image of this machine.
+        # If it fails, only the suite that needs its image fails too.
         if Need.QEMU in needs:
-            steps.append(runner.run("arm-image", ["arm-image"]))
+            runner.run("arm-image", ["arm-image"])
         steps.append(built := runner.run("build", build))
         if built.passed and needs.count(Need.ETCD) >= CLUSTERS_WORTH_A_CACHE:
             steps.append(runner.run("roles", ["roles"]))
