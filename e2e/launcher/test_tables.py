@@ -264,6 +264,15 @@ def test_a_nesting_that_the_parquet_library_misreads_is_refused(target: Target) 
     assert metadata(target.uploaded(table)) == {"0": {"deep": {"k": {"a": [[1]]}}}}
 
 
+def test_an_empty_row_group_is_no_damage(target: Target) -> None:
+    table = pa.table({"id": ["a", "b"], "vector": V})
+    file = target.directory / "gaps.parquet"
+    with pq.ParquetWriter(file, table.schema) as writer:
+        for part in (table[:0], table[:1], table[:0], table[1:], table[:0]):
+            writer.write_table(part)
+    assert target.imported(file) == {"a": (V[0], {}), "b": (V[1], {})}
+
+
 def test_one_field_is_id_and_text(target: Target) -> None:
     lines = target.text("a.jsonl", '{"word": "cat"}\n')
     for file in (lines, target.parquet(pa.table({"word": ["cat"]}))):

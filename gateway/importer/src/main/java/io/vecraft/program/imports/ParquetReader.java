@@ -3,15 +3,12 @@ package io.vecraft.program.imports;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.hardwood.InputFile;
 import dev.hardwood.metadata.CompressionCodec;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.RowReader;
 import dev.hardwood.row.PqList;
 import dev.hardwood.schema.SchemaNode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,19 +84,18 @@ final class ParquetReader implements RecordReader {
       index = index(pandas);
       note(options, pandas);
       rows = parquet.rowReader();
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       parquet.close();
-      throw e instanceof ImportException ? e : unreadable(e);
+      throw e instanceof ImportException known ? known : unreadable(e);
     }
   }
 
   private static ParquetFileReader open(Path file) throws IOException {
-    if (Files.notExists(file)) {
-      throw new NoSuchFileException(file.toString());
-    }
+    ParquetInput input = new ParquetInput(file);
     try {
-      return ParquetFileReader.open(InputFile.of(file));
+      return ParquetFileReader.open(input);
     } catch (IOException | RuntimeException e) {
+      input.close();
       throw new ImportException(file + " is not a whole Parquet file", e);
     }
   }
@@ -182,7 +178,7 @@ final class ParquetReader implements RecordReader {
     }
   }
 
-  private ImportException unreadable(RuntimeException e) {
+  private ImportException unreadable(Exception e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof LinkageError) {
         return new ImportException(
@@ -210,7 +206,7 @@ final class ParquetReader implements RecordReader {
       object = object();
     } catch (ImportException e) {
       throw e;
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       throw unreadable(e);
     }
     row++;
