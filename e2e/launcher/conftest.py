@@ -6,12 +6,16 @@ import contextlib
 import os
 from collections.abc import Iterator
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
 
 from program import Program, Server, free_port
 
-pytest.register_assert_rewrite("qdrant_face")
+if TYPE_CHECKING:
+    from target import Target
+
+pytest.register_assert_rewrite("qdrant_face", "target")
 
 # No test may leave a server behind.
 os.environ["VECRAFT_LINGER_S"] = "0"
@@ -40,3 +44,17 @@ def shared_server(tmp_path_factory: pytest.TempPathFactory, _qdrant_port: int) -
 def qdrant_port(shared_server: Server, _qdrant_port: int) -> int:
     """Where the shared server answers Qdrant's REST and gRPC API."""
     return _qdrant_port
+
+
+@pytest.fixture
+def target(shared_server: Server, tmp_path: Path) -> Iterator[Target]:
+    # Most tests start without the libraries of tables.
+    import vecraft
+
+    from target import Target
+
+    with vecraft.connect(shared_server.endpoint) as db:
+        made = Target(shared_server, db, tmp_path)
+        yield made
+        for name in made.names:
+            db.drop(name, missing_ok=True)

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import datetime
 import random
-import uuid
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -18,78 +15,12 @@ import pyarrow.parquet as pq
 import pytest
 import vecraft
 
-from program import SEED, Server
+from program import SEED
 from random_tables import Sample, random_sample
+from target import Stored, Target, metadata
 
 V = [[1.0, 0.0], [0.0, 1.0]]
 CODECS = ["lz4", "brotli", "zstd", "snappy", "gzip", "none"]
-
-Stored = dict[str, tuple[Any, dict[str, Any]]]
-
-
-class Target:
-    """Writes each table into a new collection, and returns what that holds afterwards."""
-
-    def __init__(self, server: Server, db: vecraft.Database, directory: Path) -> None:
-        self.db = db
-        self.directory = directory
-        self.names: list[str] = []
-        self.printed = ""
-        self._server = server
-
-    def new(self, **definition: Any) -> vecraft.Collection:
-        return self.db.create_collection(self._name(), shards=1, **definition)
-
-    def uploaded(self, data: Any, **definition: Any) -> Stored:
-        collection = self.new(**(definition or {"dimension": 2}))
-        collection.upload(data)
-        return self.stored(collection.name)
-
-    def imported(self, file: Path, *options: str, into: str | None = None) -> Stored:
-        name = into or self._name()
-        done = self._server.run("import", file, "--collection", name, "--no-wait", *options)
-        self.printed = done.stderr
-        return self.stored(name)
-
-    def refusal(self, file: Path, *options: str) -> str:
-        done = self._server.run("import", file, "--collection", self._name(), *options, code=None)
-        assert done.returncode != 0, done.stdout
-        return done.stderr
-
-    def parquet(self, table: pa.Table | pd.DataFrame, **options: Any) -> Path:
-        file = self.directory / "table.parquet"
-        if isinstance(table, pd.DataFrame):
-            table.to_parquet(file, **options)
-        else:
-            pq.write_table(table, file, **options)
-        return file
-
-    def text(self, name: str, content: str) -> Path:
-        (self.directory / name).write_text(content)
-        return self.directory / name
-
-    def stored(self, name: str) -> Stored:
-        records = self.db.client.scroll(
-            name, include=["metadata", "vector"], consistency_level="strong"
-        )
-        return {record.id: (record.vector, record.metadata) for record in records}
-
-    def _name(self) -> str:
-        self.names.append(f"tables-{uuid.uuid4().hex[:12]}")
-        return self.names[-1]
-
-
-@pytest.fixture
-def target(shared_server: Server, tmp_path: Path) -> Iterator[Target]:
-    with vecraft.connect(shared_server.endpoint) as db:
-        made = Target(shared_server, db, tmp_path)
-        yield made
-        for name in made.names:
-            db.drop(name, missing_ok=True)
-
-
-def metadata(stored: Stored) -> dict[str, dict[str, Any]]:
-    return {id: fields for id, (_, fields) in stored.items()}
 
 
 def comparable(value: Any, midnight: str = "") -> Any:

@@ -155,7 +155,8 @@ class Database:
         The same call continues an import that was interrupted.
 
         Args:
-            file: an export, or JSON, CSV, Parquet, Excel, NumPy or fvecs.
+            file: an export, or JSON, CSV, Parquet, Excel, NumPy or fvecs; or a folder or a
+                pattern of such files.
             collection: is created if necessary; by default it is named like the file.
             embedding: of a new collection, as for ``create_collection``.
             options: the other options of the command, such as ``id_field="sku"``,
@@ -167,6 +168,8 @@ class Database:
             warn(f"{file} has duplicate ids ({done['duplicates']:,}); each keeps its last record")
         if done["skipped"]:
             warn(f"records of {file} without a vector or text are left out ({done['skipped']:,})")
+        if done["rejected"]:
+            warn(f"bad rows of {file} are left out ({done['rejected']:,})")
         return self.collection(done["collection"])
 
     def backup(self, target: str | os.PathLike[str]) -> None:

@@ -26,7 +26,9 @@ def import_file(
     given = dict(options, json=True)
     if isinstance(schema := given.get("schema"), Mapping):
         given["schema"] = [f"{field}={kind}" for field, kind in schema.items()]
-    return dict(json.loads(_run(client, "import", given, _path(file))))
+    # The program answers the address of a bucket with the way to upload it.
+    source = file if isinstance(file, str) and "://" in file else _path(file)
+    return dict(json.loads(_run(client, "import", given, source)))
 
 
 def endpoint_of(client: VecraftClient) -> str:

@@ -12,6 +12,9 @@ import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -58,11 +61,30 @@ final class DefinitionFile {
   }
 
   /**
+   * The definition that the exported ones among some files share; empty when none is exported.
+   *
+   * @throws UsageException when their definitions differ
+   */
+  static Optional<ObjectNode> find(List<Path> files) throws IOException {
+    Map<ObjectNode, Path> found = new LinkedHashMap<>();
+    for (Path file : files) {
+      find(file).ifPresent(definition -> found.putIfAbsent(definition, file));
+    }
+    if (found.size() > 1) {
+      List<Path> differing = List.copyOf(found.values());
+      throw new UsageException(
+          "%s and %s are exports of collections with different definitions; import them one by one"
+              .formatted(differing.get(0), differing.get(1)));
+    }
+    return found.keySet().stream().findFirst();
+  }
+
+  /**
    * The definition beside a file of records; empty when there is none.
    *
    * @throws UsageException when it is not a JSON object
    */
-  static Optional<ObjectNode> find(Path records) throws IOException {
+  private static Optional<ObjectNode> find(Path records) throws IOException {
     Path file = beside(records);
     if (!Files.exists(file)) {
       return Optional.empty();

@@ -2,6 +2,7 @@ package io.vecraft.program.cli;
 
 import static io.vecraft.program.failure.ShellWords.quoted;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
@@ -11,10 +12,10 @@ import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.engine.FileImport;
 import io.vecraft.program.imports.engine.ImportFile;
+import io.vecraft.program.imports.engine.Rejections;
 import io.vecraft.program.rest.RestClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -22,12 +23,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the records of a file into a collection: the options of {@link FileImport}. */
+/** Writes the records of files into a collection: the options of {@link FileImport}. */
 @Command(
     name = "import",
     sortOptions = false,
     description =
-        "Write the records of a file into a collection. Give the same command again to resume after"
+        "Write the records of files into a collection. Give the same command again to resume after"
             + " an interruption.")
 final class ImportCommand extends RecordsCommand {
   /** What becomes of several records with one id. */
@@ -41,13 +42,16 @@ final class ImportCommand extends RecordsCommand {
     }
   }
 
-  @Parameters(paramLabel = "FILE", description = "What to import.")
-  Path file = Path.of("");
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "1..*",
+      description = "What to import: files, folders, or patterns such as 'data/**/*.parquet'.")
+  List<String> files = List.of();
 
   @Option(
       names = "--collection",
       paramLabel = "NAME",
-      description = "Created when it does not exist. Default: named like the file.")
+      description = "Created when it does not exist. Default: named like the file or folder.")
   Optional<String> collection = Optional.empty();
 
   @Mixin ReadFileOptions read = new ReadFileOptions();
@@ -62,12 +66,11 @@ final class ImportCommand extends RecordsCommand {
 
   @Option(
       names = "--duplicates",
-      defaultValue = "last",
       paramLabel = "WHAT",
       description =
           "Of records with the same id: 'last' keeps the last one, 'refuse' writes nothing."
-              + " Default: ${DEFAULT-VALUE}.")
-  Duplicates duplicates = Duplicates.LAST;
+              + " Default: last, but row numbers that would replace other records are refused.")
+  Optional<Duplicates> duplicates = Optional.empty();
 
   @Option(
       names = "--batch",
@@ -109,31 +112,33 @@ final class ImportCommand extends RecordsCommand {
   @Override
   protected int run(RestClient api, Output out) throws Exception {
     long began = System.nanoTime();
-    requireFile();
-    String name = collection.orElseGet(() -> ImportFile.collectionName(file));
-    var settings =
-        new FileImport.Settings(
-            batch, concurrency, duplicates == Duplicates.REFUSE, restart, !noWait, embedTexts);
+    if (batch < 1 || concurrency < 1 || read.limit < 1) {
+      throw new UsageException("--batch, --concurrency and --limit must be at least 1");
+    }
+    ImportFile file = read.of(files);
+    String name = collection.orElseGet(() -> ImportFile.collectionName(file.path()));
+    Optional<ObjectNode> exported = DefinitionFile.find(file.input().paths());
     var console = new ImportConsole(commandLine().getErr());
-    FileImport.Result done =
-        new FileImport(api, read.of(file), name, settings, console)
-            .run(wanted, DefinitionFile.find(file));
+    var stated = duplicates.map(given -> FileImport.Duplicates.valueOf(given.name())).orElse(FileImport.Duplicates.UNSTATED);
+    var settings = new FileImport.Settings(batch, concurrency, stated, restart, !noWait, embedTexts);
+    FileImport.Result done = new FileImport(api, file, name, settings, console).run(wanted, exported);
     report(out, name, api.tenant(), done, Vecraft.secondsSince(began));
     return ExitCodes.OK;
   }
 
-  private void requireFile() {
-    if (Files.isDirectory(file)) {
-      throw new UsageException(file + " is a folder; name a file in it");
+  /** Adds the number of the bad rows, and the first of them. */
+  static void putRejected(ObjectNode result, Rejections rejected) {
+    ArrayNode rows = result.put("rejected", rejected.count()).putArray("rejected_rows");
+    rejected.first().forEach(row ->
+        rows.addObject().put("place", row.place()).put("id", row.id().orElse(null)).put("reason", row.reason()));
+  }
+
+  static void printLeftOut(Output out, FileImport.Findings skipped, Rejections rejected) {
+    if (skipped.count() > 0) {
+      out.line("Left out, without a vector or text: %s.", skipped);
     }
-    if (!Files.exists(file)) {
-      throw new UsageException("no such file: " + file);
-    }
-    if (!Files.isRegularFile(file)) {
-      throw new UsageException(file + " is not a regular file: save what it delivers to one");
-    }
-    if (batch < 1 || concurrency < 1 || read.limit < 1) {
-      throw new UsageException("--batch, --concurrency and --limit must be at least 1");
+    if (rejected.count() > 0) {
+      out.line("Left out as bad rows: %,d.", rejected.count());
     }
   }
 
@@ -145,6 +150,7 @@ final class ImportCommand extends RecordsCommand {
       result.put("collection", name).put("imported", records).put("seconds", seconds);
       result.put("records_in_collection", done.inCollection());
       result.put("duplicates", done.duplicates().count()).put("skipped", done.skipped().count());
+      putRejected(result, done.rejected());
       out.json(result);
       return;
     }
@@ -160,9 +166,7 @@ final class ImportCommand extends RecordsCommand {
     if (done.duplicates().count() > 0) {
       out.line("Duplicate ids: %s; the last record of an id was kept.", done.duplicates());
     }
-    if (done.skipped().count() > 0) {
-      out.line("Left out, without a vector or text: %s.", done.skipped());
-    }
+    printLeftOut(out, done.skipped(), done.rejected());
     done.first()
         .ifPresent(first ->
             out.line(

@@ -8,8 +8,6 @@ import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.imports.engine.WantedCollection;
 import io.vecraft.program.rest.RestClient;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +26,7 @@ final class NewCollectionOptions implements WantedCollection {
   @Option(
       names = "--dimension",
       paramLabel = "N",
-      description = "Of a new collection. Default: of the first record.")
+      description = "Of a new collection. Default: of the vectors.")
   Optional<Integer> dimension = Optional.empty();
 
   @Option(
@@ -72,7 +70,7 @@ final class NewCollectionOptions implements WantedCollection {
 
   /**
    * The definition of a new collection: these options, then what was exported, then what follows
-   * from the first record.
+   * from the records.
    */
   @Override
   public ObjectNode definition(Optional<ObjectNode> exported, Optional<ImportRecord> first) {
@@ -124,13 +122,9 @@ final class NewCollectionOptions implements WantedCollection {
 
   /** False if the field of the text has another value, as with --text-field title. */
   private static boolean keepsItsText(ImportRecord record) {
-    try {
-      JsonNode kept = RestClient.JSON.readTree(record.metadataJson()).path(TextFields.DEFAULT);
-      return kept.isMissingNode()
-          || record.text().filter(text -> text.equals(kept.textValue())).isPresent();
-    } catch (IOException e) {
-      throw new UncheckedIOException("reading from memory", e);
-    }
+    JsonNode kept = record.metadata().path(TextFields.DEFAULT);
+    return kept.isMissingNode()
+        || record.text().filter(text -> text.equals(kept.textValue())).isPresent();
   }
 
   /**

@@ -1,22 +1,32 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.program.cli.arguments.TypedText;
+import io.vecraft.program.failure.PythonText;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.ImportFormat;
 import io.vecraft.program.imports.ImportOptions;
+import io.vecraft.program.imports.InputFiles;
+import io.vecraft.program.imports.TargetShape;
 import io.vecraft.program.imports.engine.ImportFile;
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.UnsupportedCharsetException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.format.DateTimeFormatter;
 import java.time.format.ResolverStyle;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** How {@code import} reads its file. */
+/** How {@code import} reads its files. */
 final class ReadFileOptions {
+  private static final Pattern ADDRESS = Pattern.compile("[A-Za-z][A-Za-z0-9+]*://");
+
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
@@ -27,22 +37,29 @@ final class ReadFileOptions {
       names = "--id-field",
       defaultValue = "id",
       paramLabel = "FIELD",
-      description = "Field or column of the id; without one, ids are row numbers. Default: id.")
+      description = "Field or column of the id, or its path, such as doc._id; without one, ids are row numbers. Default: id.")
   String idField = "id";
 
   @Option(
       names = "--vector-field",
       defaultValue = "vector",
       paramLabel = "FIELD",
-      description = "Field or column of the vector. Default: vector.")
+      description = "Field or column of the vector, or its path, such as data[0].embedding. Default: vector.")
   String vectorField = "vector";
 
   @Option(
       names = "--text-field",
       defaultValue = "text",
       paramLabel = "FIELD",
-      description = "Field or column of a text to make the vector of. Default: text.")
+      description = "Field or column of a text to make the vector of, or its path. Default: text.")
   String textField = "text";
+
+  @Option(
+      names = "--metadata-field",
+      paramLabel = "FIELD",
+      description =
+          "Field or column with an object or JSON text whose fields become metadata, or its path. Default: metadata, payload or $$meta.")
+  Optional<String> metadataField = Optional.empty();
 
   @Option(
       names = "--id-prefix",
@@ -75,8 +92,13 @@ final class ReadFileOptions {
 
   @Option(
       names = "--skip-empty",
-      description = "Leave out records that have neither a vector nor a text.")
+      description = "Leave out records that have neither a vector nor a text that can be embedded or searched.")
   boolean skipEmpty;
+
+  @Option(
+      names = "--skip-bad-rows",
+      description = "Leave out rows that cannot be read or that the server refuses, and list them.")
+  boolean skipBadRows;
 
   @Option(
       names = "--limit",
@@ -86,9 +108,17 @@ final class ReadFileOptions {
       description = "Only the first N records.")
   long limit = Long.MAX_VALUE;
 
-  /** The file as these options read it. */
-  ImportFile of(Path file) {
-    return new ImportFile(file, format, options(), limit);
+  /** The files that the arguments name, as these options read them. */
+  ImportFile of(List<String> arguments) throws IOException {
+    for (String argument : arguments) {
+      if (ADDRESS.matcher(argument).lookingAt() && !Files.exists(Path.of(argument))) {
+        throw new UsageException(
+            "import reads local files; copy them here, or upload them in Python: collection.upload(pyarrow.dataset.dataset(%s, partitioning='hive'))"
+                .formatted(PythonText.quoted(argument)));
+      }
+    }
+    ImportOptions options = options();
+    return new ImportFile(InputFiles.find(arguments.stream().map(TypedText::path).toList(), format), options, limit);
   }
 
   private ImportOptions options() {
@@ -101,7 +131,10 @@ final class ReadFileOptions {
         encoding.map(ReadFileOptions::charset),
         separator.map(ReadFileOptions::separator),
         dateFormat.map(ReadFileOptions::dateFormat),
-        skipEmpty);
+        skipEmpty,
+        metadataField,
+        skipBadRows,
+        TargetShape.PLAIN);
   }
 
   private static Charset charset(String name) {

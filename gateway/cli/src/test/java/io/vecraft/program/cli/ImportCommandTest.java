@@ -318,16 +318,22 @@ class ImportCommandTest {
   }
 
   @Test
-  void rowNumbersThatReplaceOtherRecordsAreReported(@TempDir Path directory) throws Exception {
+  void rowNumbersThatReplaceOtherRecordsAreRefused(@TempDir Path directory) throws Exception {
     Path one = Files.writeString(directory.resolve("one.csv"), "sku,vector\nA,1 0\nB,0 1\n");
     Path two = Files.writeString(directory.resolve("two.csv"), "sku,vector\nC,1 1\n");
     assertThat(call("import", one.toString(), "--collection=parts")).as("%s", err).isZero();
     assertThat(err.toString()).contains("The ids are row numbers", "--id-field");
-    assertThat(call("import", two.toString(), "--collection=parts")).isZero();
-    assertThat(err.toString()).contains("replace those of parts", "--id-prefix");
+    assertThat(call("import", one.toString(), "--collection=parts")).as("repeated").isZero();
+    assertThat(call("import", two.toString(), "--collection=parts")).isEqualTo(ExitCodes.FAILURE);
+    assertThat(err.toString()).contains("replace other records of parts", "--id-field sku", "--id-prefix");
+    assertThat(call("get", "parts", "0", "--json", "--level=strong")).isZero();
+    assertThat(RestClient.JSON.readTree(out.toString()).at("/metadata/sku").asText()).isEqualTo("A");
+    assertThat(call("import", two.toString(), "--collection=parts", "--duplicates=last")).isZero();
     assertThat(out.toString()).contains("it holds 2.");
+    assertThat(call("import", one.toString(), "--collection=parts")).as("half of it is stored").isZero();
+    assertThat(err.toString()).contains("warning: row numbers replace other records of parts");
     assertThat(call("import", two.toString(), "--collection=parts", "--id-prefix=two-")).isZero();
-    assertThat(err.toString()).doesNotContain("replace those");
+    assertThat(err.toString()).doesNotContain("replace other");
     assertThat(out.toString()).contains("it holds 3.");
     assertThat(call("import", one.toString(), "--collection=named", "--id-field=sku")).isZero();
     assertThat(err.toString()).doesNotContain("row numbers");

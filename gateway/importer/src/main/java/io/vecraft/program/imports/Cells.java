@@ -40,8 +40,14 @@ final class Cells {
     };
   }
 
-  /** What a cell of the type looks like, for messages. */
-  static String expected(FieldType type) {
+  /** The refusal of a value that is not of the declared type; {@code where} names its row. */
+  static ImportException refused(String where, String field, String cell, FieldType type) {
+    return new ImportException(
+        "%s: %s is '%s', declared %s; expected %s"
+            .formatted(where, field, Vectors.shortened(cell), type.text(), expected(type)));
+  }
+
+  private static String expected(FieldType type) {
     return switch (type) {
       case KEYWORD -> "a text";
       case BOOL -> "true or false";

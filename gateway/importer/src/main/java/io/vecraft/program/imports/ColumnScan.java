@@ -25,13 +25,24 @@ final class ColumnScan {
     EMPTY,
     BOOL,
     NUMBER,
-    TEXT
+    TEXT;
+
+    /** How its cells are read; empty if they stay as they are typed. */
+    Optional<FieldType> type() {
+      return switch (this) {
+        case NUMBER -> Optional.of(FieldType.FLOAT);
+        case BOOL -> Optional.of(FieldType.BOOL);
+        case TEXT, EMPTY -> Optional.empty();
+      };
+    }
   }
 
   private final DecimalMark marks = new DecimalMark();
   private boolean bools = true;
   private boolean numbers = true;
   private long values;
+  private long filled;
+  private boolean letters = true;
 
   /** Only values as programs print floating-point numbers: 2.5, 3.0, 1e-05. */
   private boolean floats = true;
@@ -57,11 +68,13 @@ final class ColumnScan {
    * @param isText whether the file itself says that the cell is text
    */
   void add(String cell, boolean isText, long row) {
-    if (!bools && !numbers) {
+    String value = cell.strip();
+    if (NEVER_VALUES.contains(value)) {
       return;
     }
-    String value = cell.strip();
-    if (NEVER_VALUES.contains(value) || isMarker(value)) {
+    filled++;
+    letters &= value.equals("t") || value.equals("f");
+    if ((!bools && !numbers) || isMarker(value)) {
       return;
     }
     values++;
@@ -142,6 +155,16 @@ final class ColumnScan {
 
   private static boolean isDigit(char c) {
     return c >= '0' && c <= '9';
+  }
+
+  /** How many cells have anything in them. */
+  long filled() {
+    return filled;
+  }
+
+  /** Whether all values are {@code t} or {@code f}, as PostgreSQL writes booleans. */
+  boolean isBoolLetters() {
+    return letters && filled > 0;
   }
 
   /** The decimal mark of the numbers in the column. */

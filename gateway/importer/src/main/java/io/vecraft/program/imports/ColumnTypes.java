@@ -3,13 +3,18 @@ package io.vecraft.program.imports;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.index.filter.FieldType;
+import io.vecraft.program.failure.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.DoubleConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One type for each column of a table: the declared one, or that of all its cells. Found in a pass
@@ -18,6 +23,7 @@ import java.util.function.DoubleConsumer;
 final class ColumnTypes {
   private static final int NAMED_MAX = 30;
   private static final int REPORT_EVERY = 1_000;
+  private static final Pattern ESCAPE = Pattern.compile("\\\\[nrt\\\\]");
 
   private final TableInput table;
   private final TableHeader header;
@@ -25,12 +31,16 @@ final class ColumnTypes {
   private final ColumnScan[] scans;
   private final Cells cells;
   private final boolean skipEmpty;
+  private final boolean skipBadRows;
   private final TargetShape shape;
   private final List<Optional<FieldType>> declared = new ArrayList<>();
   private final Optional<FieldType>[] types;
   private final char[] marks;
   private final List<String> notices = new ArrayList<>();
+  private final Map<String, FieldType> chosenTypes = new HashMap<>();
   private OptionalInt id;
+  private long rowCount;
+  private boolean hasEscapes;
 
   @SuppressWarnings("unchecked")
   ColumnTypes(TableInput table, TableHeader header, TableColumns columns, ImportOptions options) {
@@ -39,6 +49,7 @@ final class ColumnTypes {
     this.columns = columns;
     this.id = columns.id();
     this.skipEmpty = options.skipEmpty();
+    this.skipBadRows = options.skipBadRows();
     this.shape = options.shape();
     this.cells = new Cells(new Times(options.dateFormat()));
     int width = columns.names().size();
@@ -73,11 +84,12 @@ final class ColumnTypes {
         if (row % REPORT_EVERY == 0) {
           checked.accept(table.fraction());
         }
-        if (next.get().number() > header.number()
-            && !next.get().isBlank()
-            && !(skipEmpty && columns.isEmpty(next.get(), shape))) {
-          scan(next.get());
-          records++;
+        if (header.isAbove(next.get()) && !next.get().isBlank()) {
+          rowCount++;
+          if (!(skipEmpty && columns.isEmpty(next.get(), shape)) && isTaken(next.get())) {
+            add(next.get());
+            records++;
+          }
         }
         next = rows.next();
       }
@@ -89,7 +101,35 @@ final class ColumnTypes {
     decide();
   }
 
-  private void scan(TableInput.Row row) {
+  private boolean isTaken(TableInput.Row row) {
+    try {
+      check(row);
+      return true;
+    } catch (ImportException e) {
+      if (skipBadRows) {
+        return false;
+      }
+      throw new ImportException(e.getMessage() + FileSource.SKIP_HINT, e);
+    }
+  }
+
+  private void add(TableInput.Row row) {
+    for (int column = 0; column < scans.length; column++) {
+      if (!isVector(column)) {
+        String cell = row.cell(column);
+        scans[column].add(cell, row.texts().contains(column), row.number());
+        if (table.isTabSeparated() && !hasEscapes && ESCAPE.matcher(cell).find()) {
+          hasEscapes = true;
+          notices.add(
+              "warning: %s has \\n, \\t or \\\\, which is stored as it is. PostgreSQL's text format means other characters by them; export with (FORMAT csv, HEADER) instead"
+                  .formatted(table.place(row.number())));
+        }
+      }
+    }
+  }
+
+  /** Refuses a row that does not fit the columns and their declared types. */
+  void check(TableInput.Row row) {
     List<String> values = row.cells();
     boolean tooShort = table.hasEvenRows() && values.size() < scans.length;
     boolean tooLong =
@@ -105,7 +145,6 @@ final class ColumnTypes {
         continue;
       }
       String value = values.get(column);
-      scans[column].add(value, row.texts().contains(column), row.number());
       Optional<FieldType> type = declared.get(column);
       if (type.isPresent() && !ColumnScan.isMissing(value, type)) {
         boolean readable =
@@ -154,13 +193,14 @@ final class ColumnTypes {
         }
         continue;
       }
-      types[column] =
-          switch (kind) {
-            case NUMBER -> Optional.of(FieldType.FLOAT);
-            case BOOL -> Optional.of(FieldType.BOOL);
-            case TEXT, EMPTY -> Optional.empty();
-          };
+      types[column] = kind.type();
+      if (!name.isEmpty() && scan.isBoolLetters()) {
+        notices.add(
+            "warning: t and f in column %s are stored as text. If they are booleans, use --schema %s"
+                .formatted(name, ShellWords.quoted(name + "=bool")));
+      }
       if (!name.isEmpty() && kind != ColumnScan.Kind.EMPTY) {
+        chosenTypes.put(name, kind.type().orElse(FieldType.KEYWORD));
         chosen.add(
             Vectors.shortened(name)
                 + " "
@@ -203,9 +243,20 @@ final class ColumnTypes {
     return id;
   }
 
-  /** What was chosen, complete after the scan. */
-  List<String> notices() {
-    return notices;
+  /**
+   * What the scan has found.
+   *
+   * @param earlier the notices about the table and its columns
+   */
+  Outline outline(List<String> earlier) {
+    long withId = id.isPresent() ? scans[id.getAsInt()].filled() : 0;
+    return new Outline(
+        rowCount,
+        IdSource.of(withId, rowCount),
+        columns.vector().isPresent() || columns.dimensions().isPresent(),
+        chosenTypes,
+        Stream.concat(earlier.stream(), notices.stream()).toList(),
+        Optional.empty());
   }
 
   /** The value of a cell in the type of its column; empty when it is missing. */
@@ -236,14 +287,7 @@ final class ColumnTypes {
   }
 
   private ImportException refused(TableInput.Row row, int column, FieldType type) {
-    return new ImportException(
-        "%s: %s is '%s', declared %s; expected %s"
-            .formatted(
-                where(row),
-                columns.names().get(column),
-                Vectors.shortened(row.cells().get(column)),
-                type.text(),
-                Cells.expected(type)));
+    return Cells.refused(where(row), columns.names().get(column), row.cell(column), type);
   }
 
   private String where(TableInput.Row row) {

@@ -78,7 +78,7 @@ final class CsvInput implements TableInput {
     }
     TableHeader header = TableHeader.find(rows, options);
     int width = header.names().size();
-    List<Row> below = rows.stream().filter(row -> row.number() > header.number()).toList();
+    List<Row> below = rows.stream().filter(header::isAbove).toList();
     long even = below.stream().filter(row -> row.cells().size() == width).count();
     double evenness = below.isEmpty() ? 1 : (double) even / below.size();
     return (header.isKnown() ? 100 : 0)
@@ -203,6 +203,11 @@ final class CsvInput implements TableInput {
   @Override
   public boolean isCommaSeparated() {
     return separator == ',';
+  }
+
+  @Override
+  public boolean isTabSeparated() {
+    return separator == '\t';
   }
 
   @Override

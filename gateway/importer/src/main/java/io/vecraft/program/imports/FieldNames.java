@@ -1,5 +1,7 @@
 package io.vecraft.program.imports;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +17,13 @@ public final class FieldNames {
   private static final String OBJECT_VALUES = "values";
 
   private FieldNames() {}
+
+  /** The names of the fields of an object, in their order. */
+  public static List<String> of(JsonNode object) {
+    List<String> names = new ArrayList<>(object.size());
+    object.fieldNames().forEachRemaining(names::add);
+    return names;
+  }
 
   /** The field of that name; one with the same letters in another case when there is none. */
   public static Optional<String> find(Collection<String> fields, String name) {

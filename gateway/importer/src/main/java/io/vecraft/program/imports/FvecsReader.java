@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Vectors as the data sets of TEXMEX have them: each is its dimension in four bytes and so many
@@ -15,7 +14,6 @@ import java.util.OptionalLong;
  */
 final class FvecsReader implements RecordReader {
   private final Path file;
-  private final ImportOptions options;
   private final FileChannel channel;
   private final long bytes;
   private final int dimension;
@@ -23,9 +21,14 @@ final class FvecsReader implements RecordReader {
   private final long rows;
   private long row;
 
-  FvecsReader(Path file, ImportOptions options) throws IOException {
+  static RecordFile scan(Path file) throws IOException {
+    try (FvecsReader reader = new FvecsReader(file)) {
+      return new RecordFile(Outline.ofMatrix(reader.rows), () -> new FvecsReader(file));
+    }
+  }
+
+  private FvecsReader(Path file) throws IOException {
     this.file = file;
-    this.options = options;
     channel = FileChannel.open(file, StandardOpenOption.READ);
     try {
       bytes = channel.size();
@@ -57,17 +60,7 @@ final class FvecsReader implements RecordReader {
   }
 
   @Override
-  public OptionalLong total() {
-    return OptionalLong.of(rows);
-  }
-
-  @Override
-  public double fraction() {
-    return (double) row / rows;
-  }
-
-  @Override
-  public Optional<ImportRecord> read() {
+  public Optional<Row> read() {
     if (row == rows) {
       return Optional.empty();
     }
@@ -89,16 +82,7 @@ final class FvecsReader implements RecordReader {
     float[] vector = new float[dimension];
     buffer.asFloatBuffer().get(vector);
     buffer.position(buffer.position() + dimension * Float.BYTES);
-    Vectors.checked(vector, where);
-    Place place = Place.row(row);
-    return Optional.of(
-        new ImportRecord(
-            place,
-            options.idPrefix() + row++,
-            true,
-            Optional.of(vector),
-            Optional.empty(),
-            Vectors.noMetadata()));
+    return Optional.of(Row.ofVector(file, row++, vector));
   }
 
   /** Reads whole rows, or what is left of the file. */

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.zip.ZipFile;
 
@@ -23,35 +22,6 @@ public enum ImportFormat {
   XLSX;
 
   private static final String ALL = "parquet, npy, npz, fvecs, jsonl, json, csv or xlsx";
-  private static final String TEXTS =
-      "save its texts as JSON lines, one for each passage: {\"id\": \"1\", \"text\": \"...\"}";
-  private static final String UNPACK = "unpack it first: ";
-
-  /** Formats that cannot be read, and how to make one of them that can. */
-  private static final Map<String, String> CONVERSIONS =
-      Map.ofEntries(
-          Map.entry("feather", "convert it: pd.read_feather(FILE).to_parquet('x.parquet')"),
-          Map.entry("arrow", "convert it: pd.read_feather(FILE).to_parquet('x.parquet')"),
-          Map.entry("orc", "convert it: pd.read_orc(FILE).to_parquet('x.parquet')"),
-          Map.entry("pkl", "convert it: pd.read_pickle(FILE).to_parquet('x.parquet')"),
-          Map.entry("pickle", "convert it: pd.read_pickle(FILE).to_parquet('x.parquet')"),
-          Map.entry("h5", "convert it: np.save('x.npy', h5py.File(FILE)['vectors'])"),
-          Map.entry("hdf5", "convert it: np.save('x.npy', h5py.File(FILE)['vectors'])"),
-          Map.entry("pt", "convert it: np.save('x.npy', torch.load(FILE).numpy())"),
-          Map.entry("safetensors", "convert it: np.save('x.npy', load_file(FILE)['vectors'])"),
-          Map.entry("pdf", TEXTS),
-          Map.entry("docx", TEXTS),
-          Map.entry("pptx", TEXTS),
-          Map.entry("xls", "save it as .xlsx or CSV UTF-8"),
-          Map.entry("ods", "save it as .xlsx or CSV UTF-8"),
-          Map.entry("bvecs", "save its vectors with np.save('x.npy', vectors)"),
-          Map.entry("ivecs", "it holds neighbours, not vectors"),
-          Map.entry("fbin", "save its vectors with np.save('x.npy', vectors)"),
-          Map.entry("zip", UNPACK + "unzip FILE"),
-          Map.entry("bz2", UNPACK + "bunzip2 FILE"),
-          Map.entry("xz", UNPACK + "unxz FILE"),
-          Map.entry("tar", UNPACK + "tar xf FILE"),
-          Map.entry("tgz", UNPACK + "tar xzf FILE"));
 
   /**
    * The format that a file's first bytes show, or else its name.
@@ -68,22 +38,16 @@ public enum ImportFormat {
     if (binary.isPresent()) {
       return binary.get();
     }
-    if (CONVERSIONS.containsKey(ending)) {
-      throw new ImportException(
-          "%s: .%s files cannot be read; %s"
-              .formatted(
-                  file,
-                  ending,
-                  CONVERSIONS
-                      .getOrDefault(ending, "")
-                      .replace("FILE", "'" + file.getFileName() + "'")));
+    Optional<String> hint = ConversionHints.of(file, ending, start);
+    if (hint.isPresent()) {
+      throw new ImportException("%s: .%s files cannot be read; %s".formatted(file, ending, hint.get()));
     }
     return switch (ending) {
       case "fvecs", "npy", "npz", "parquet", "xlsx" -> {
         if (packed) {
           throw new ImportException(
-              "%s: only text files are read compressed; unpack it first: %s -d '%s'"
-                  .formatted(file, name.endsWith(".gz") ? "gzip" : "zstd", file.getFileName()));
+              "%s: only text files are read compressed; %s"
+                  .formatted(file, ConversionHints.unpacking(file, name.endsWith(".gz") ? "gzip" : "zstd")));
         }
         yield valueOf(ending.toUpperCase(Locale.ROOT));
       }

@@ -23,6 +23,8 @@ import java.util.TreeMap;
  * @param separator between the columns of a text file; empty to detect it
  * @param dateFormat of dates in fields declared {@code datetime}, besides ISO 8601
  * @param skipEmpty whether records with neither a vector nor a text are left out
+ * @param metadataField holds an object whose fields become metadata; empty for the usual names
+ * @param skipBadRows whether rows that cannot become records are left out
  * @param shape of the collection
  */
 public record ImportOptions(
@@ -35,6 +37,8 @@ public record ImportOptions(
     Optional<Character> separator,
     Optional<DateTimeFormatter> dateFormat,
     boolean skipEmpty,
+    Optional<String> metadataField,
+    boolean skipBadRows,
     TargetShape shape) {
 
   public ImportOptions {
@@ -63,6 +67,8 @@ public record ImportOptions(
         separator,
         dateFormat,
         skipEmpty,
+        Optional.empty(),
+        false,
         TargetShape.PLAIN);
   }
 
@@ -82,17 +88,11 @@ public record ImportOptions(
 
   /** These options for a collection that cannot make vectors of texts. */
   public ImportOptions withoutText() {
-    return new ImportOptions(
-        idField,
-        vectorField,
-        Optional.empty(),
-        idPrefix,
-        types,
-        encoding,
-        separator,
-        dateFormat,
-        skipEmpty,
-        shape);
+    return with(Optional.empty(), types, skipBadRows, shape);
+  }
+
+  ImportOptions skippingBadRows() {
+    return with(textField, types, true, shape);
   }
 
   /** These options with other declared types. */
@@ -102,24 +102,20 @@ public record ImportOptions(
 
   /** These options for another collection. */
   public ImportOptions with(Map<String, FieldType> declared, TargetShape target) {
-    return new ImportOptions(
-        idField,
-        vectorField,
-        textField,
-        idPrefix,
-        declared,
-        encoding,
-        separator,
-        dateFormat,
-        skipEmpty,
-        target);
+    return with(textField, declared, skipBadRows, target);
   }
 
-  /** Without the shape, so that an import that an earlier release has begun is resumed. */
+  private ImportOptions with(
+      Optional<String> text, Map<String, FieldType> declared, boolean skips, TargetShape target) {
+    return new ImportOptions(
+        idField, vectorField, text, idPrefix, declared, encoding, separator, dateFormat, skipEmpty, metadataField, skips, target);
+  }
+
+  /** Without the shape and later defaults, so that an import of an earlier release is resumed. */
   @Override
   public String toString() {
     return ("ImportOptions[idField=%s, vectorField=%s, textField=%s, idPrefix=%s, types=%s,"
-            + " encoding=%s, separator=%s, dateFormat=%s, skipEmpty=%s]")
+            + " encoding=%s, separator=%s, dateFormat=%s, skipEmpty=%s%s%s]")
         .formatted(
             idField,
             vectorField,
@@ -129,6 +125,8 @@ public record ImportOptions(
             encoding,
             separator,
             dateFormat,
-            skipEmpty);
+            skipEmpty,
+            metadataField.map(field -> ", metadataField=" + field).orElse(""),
+            skipBadRows ? ", skipBadRows" : "");
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -15,16 +16,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.DoubleConsumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects in JSON: one a line, or in one array, or one after the other over several lines. Empty
  * lines are passed over. An error in a file with one object a line is an error of that line alone.
  */
 final class JsonReader implements RecordReader {
-  private static final JsonMapper MAPPER =
+  static final JsonMapper MAPPER =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           // Python writes missing numbers as NaN.
@@ -51,12 +60,18 @@ final class JsonReader implements RecordReader {
   /** What Python prints for a dictionary is close to JSON. */
   private static final Pattern PYTHON = Pattern.compile("'(None|True|False)'|\\('''\\)");
 
+  /** With a limit, at least so many rows decide what the fields are. */
+  private static final int SCAN_ROWS_MIN = 10_000;
+
   private final Path file;
+  private final ImportOptions options;
   private final TextFile text;
   private final JsonRecords records;
-  private final Values values;
-  private final Optional<ObjectNode> first;
-  private boolean started;
+  private final boolean skims;
+  private final Deque<ObjectNode> ofPage = new ArrayDeque<>();
+  private final Set<String> notices = new LinkedHashSet<>();
+  private Values values;
+  private long ofPages;
 
   /** What holds the objects. */
   private interface Values {
@@ -68,22 +83,54 @@ final class JsonReader implements RecordReader {
     void close() throws IOException;
   }
 
-  JsonReader(Path file, ImportOptions options) throws IOException {
-    this.file = file;
-    this.text = new TextFile(file, options, false);
-    this.records = JsonRecords.ofJson(options);
-    Values found = new Lines(new LineReader(file, text.open()));
-    Optional<ObjectNode> ahead;
-    try {
-      ahead = next(found);
-    } catch (WholeFileException e) {
-      found.close();
-      found = new Tokens(text.open());
-      ahead = next(found);
+  /** An object with its place, or the fault of a line or value that is none. */
+  private record Item(Place place, ObjectNode object, Optional<ImportException> fault) {}
+
+  /**
+   * Reads the file once, without converting its vectors, to count its objects and find their fields.
+   *
+   * @param checked takes how much of the file has been read
+   */
+  static RecordFile scan(Path file, ImportOptions options, long limit, DoubleConsumer checked)
+      throws IOException {
+    TextFile text = new TextFile(file, options, false);
+    NestedField id = new NestedField(options.idField());
+    var sample = new VectorColumns.Sample(options);
+    long most = options.skipEmpty() || options.skipBadRows() ? Long.MAX_VALUE : Math.max(limit, SCAN_ROWS_MIN);
+    long rows = 0;
+    long objects = 0;
+    long withId = 0;
+    List<String> notices = new ArrayList<>();
+    try (var reader = new JsonReader(file, options, text, VectorColumns.UNKNOWN, true)) {
+      for (var item = reader.skim(); item.isPresent() && rows < most; item = reader.skim()) {
+        if (item.get().fault().isEmpty()) {
+          objects++;
+          withId += id.get(item.get().object()).isPresent() ? 1 : 0;
+          sample.add(item.get().object());
+        }
+        if (++rows % 1_000 == 0) {
+          checked.accept(text.fraction());
+        }
+      }
+      notices.addAll(reader.notices);
     }
-    this.values = found;
-    this.first = ahead;
-    ahead.ifPresent(records::note);
+    VectorColumns columns = VectorColumns.of(sample, options);
+    sample.first().ifPresent(first -> notices.addAll(JsonRecords.missingTexts(first, options)));
+    notices.addAll(columns.notices());
+    text.notice().ifPresent(notices::add);
+    return new RecordFile(
+        new Outline(rows, IdSource.of(withId, objects), columns.isPresent(), Map.of(), notices, columns.others().passedOver()),
+        () -> new JsonReader(file, options, text, columns, false));
+  }
+
+  private JsonReader(Path file, ImportOptions options, TextFile text, VectorColumns columns, boolean skims)
+      throws IOException {
+    this.file = file;
+    this.options = options;
+    this.text = text;
+    this.records = JsonRecords.ofJson(file, options, columns);
+    this.skims = skims;
+    this.values = new Lines(new LineReader(file, text.open()));
   }
 
   /** The first line is not a value of its own. */
@@ -91,24 +138,90 @@ final class JsonReader implements RecordReader {
     private static final long serialVersionUID = 1L;
   }
 
-  private Optional<ObjectNode> next(Values from) throws IOException {
-    Optional<JsonNode> value = from.next();
-    if (value.isPresent() && !(value.get() instanceof ObjectNode)) {
-      throw new ImportException(file + ": " + from.place() + " is not a JSON object");
+  /** A line that is not JSON, after which the next one can be read. */
+  private static final class BadLineException extends ImportException {
+    private static final long serialVersionUID = 1L;
+
+    BadLineException(String message, Throwable cause) {
+      super(message, cause);
     }
-    return value.map(ObjectNode.class::cast);
   }
 
   @Override
-  public Optional<ImportRecord> read() throws IOException {
-    Optional<ObjectNode> object = started ? next(values) : first;
-    started = true;
-    return object.map(found ->
-        records.toRecord(found, Optional.empty(), values.place(), file + ": " + values.place()));
+  public Optional<Row> read() throws IOException {
+    return next()
+        .map(item ->
+            item.fault()
+                .map(fault -> Row.bad(item.place(), Optional.empty(), fault))
+                .orElseGet(() -> records.row(item.object(), Optional.empty(), item.place())));
+  }
+
+  /** A fault ends the scan. The import reports it when it gets there, unless a limit ends it. */
+  private Optional<Item> skim() throws IOException {
+    try {
+      return next();
+    } catch (ImportException e) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Item> next() throws IOException {
+    while (ofPage.isEmpty()) {
+      Optional<JsonNode> value;
+      try {
+        value = values.next();
+      } catch (WholeFileException e) {
+        values.close();
+        values = new Tokens(text.open());
+        continue;
+      } catch (BadLineException e) {
+        return faulty(e);
+      }
+      if (value.isEmpty()) {
+        return Optional.empty();
+      }
+      if (!(value.get() instanceof ObjectNode object)) {
+        return faulty(new ImportException(file + ": " + values.place() + " is not a JSON object"));
+      }
+      if (!ChromaPage.isOne(object)) {
+        return Optional.of(new Item(values.place(), object, Optional.empty()));
+      }
+      notices.add(object.hasNonNull("embeddings") ? ChromaPage.NOTICE : ChromaPage.WITHOUT_VECTORS);
+      ofPage.addAll(ChromaPage.records(object, options, file + ": " + values.place()));
+    }
+    return Optional.of(new Item(new Place("record", ++ofPages), ofPage.remove(), Optional.empty()));
+  }
+
+  private Optional<Item> faulty(ImportException fault) {
+    return Optional.of(new Item(values.place(), MAPPER.createObjectNode(), Optional.of(fault)));
+  }
+
+  private JsonParser parser(JsonParser whole) {
+    return skims ? new Skimming(whole) : whole;
+  }
+
+  /** Shortens the runs of numbers in arrays, whose conversion takes most of the time of reading. */
+  private static final class Skimming extends JsonParserDelegate {
+    Skimming(JsonParser whole) {
+      super(whole);
+    }
+
+    @Override
+    public @Nullable JsonToken nextToken() throws IOException {
+      JsonToken before = delegate.currentToken();
+      JsonToken token = delegate.nextToken();
+      while (token != null
+          && token == before
+          && token.isNumeric()
+          && delegate.getParsingContext().getCurrentIndex() > 1) {
+        token = delegate.nextToken();
+      }
+      return token;
+    }
   }
 
   /** One value a line. */
-  private static final class Lines implements Values {
+  private final class Lines implements Values {
     private final LineReader lines;
     private boolean started;
 
@@ -130,15 +243,15 @@ final class JsonReader implements RecordReader {
       if (isFirst && line.get().stripLeading().startsWith("[")) {
         throw new WholeFileException();
       }
-      try {
-        return Optional.of(MAPPER.readTree(line.get()));
+      try (JsonParser json = parser(MAPPER.createParser(line.get()))) {
+        return Optional.of(MAPPER.readValue(json, JsonNode.class));
       } catch (JsonEOFException e) {
         if (isFirst) {
           throw new WholeFileException();
         }
-        throw new ImportException(lines.where() + " is not JSON: it ends too early", e);
+        throw new BadLineException(lines.where() + " is not JSON: it ends too early", e);
       } catch (JsonProcessingException e) {
-        throw new ImportException(lines.where() + " is not JSON: " + reason(e), e);
+        throw new BadLineException(lines.where() + " is not JSON: " + reason(e), e);
       }
     }
 
@@ -163,7 +276,7 @@ final class JsonReader implements RecordReader {
     private boolean sameLine;
 
     Tokens(Reader reader) throws IOException {
-      parser = MAPPER.createParser(reader);
+      parser = parser(MAPPER.createParser(reader));
     }
 
     @Override
@@ -235,23 +348,6 @@ final class JsonReader implements RecordReader {
     String column =
         e.getLocation() == null ? "" : " (column " + e.getLocation().getColumnNr() + ")";
     return message + column + hint;
-  }
-
-  @Override
-  public Optional<String> passedOver() {
-    return records.passedOver();
-  }
-
-  @Override
-  public double fraction() {
-    return text.fraction();
-  }
-
-  @Override
-  public List<String> notices() {
-    List<String> notices = new java.util.ArrayList<>(records.notices());
-    text.notice().ifPresent(notices::add);
-    return notices;
   }
 
   @Override

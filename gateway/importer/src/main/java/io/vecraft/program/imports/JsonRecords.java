@@ -1,77 +1,60 @@
 package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.vecraft.index.filter.FieldType;
+import io.vecraft.program.failure.ShellWords;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Makes records of objects. An object in the field {@code metadata}, as {@code vecraft export}
- * writes it, or {@code payload}, as Qdrant does, gives its fields to the metadata.
- */
+/** Makes records of the objects of a file. */
 final class JsonRecords {
-  private static final List<String> METADATA = List.of("metadata", "payload");
   private static final Set<String> EXPORTED =
       Set.of("id", "version", "vector", TargetShape.VECTORS, "passages", "embed_later", "metadata");
 
+  private final Path file;
   private final ImportOptions options;
-  private final Times times;
-  private final List<String> notices = new ArrayList<>();
+  private final VectorColumns columns;
   private final boolean isJson;
-  private OtherVectors others = OtherVectors.NONE;
-  private long row;
+  private final NestedField idField;
+  private final NestedField vectorField;
+  private final Optional<NestedField> textField;
+  private final Metadata metadata;
 
   /** For the objects of a JSON file, which may be arranged in ways that are no records. */
-  static JsonRecords ofJson(ImportOptions options) {
-    return new JsonRecords(options, true);
+  static JsonRecords ofJson(Path file, ImportOptions options, VectorColumns columns) {
+    return new JsonRecords(file, options, columns, true);
   }
 
   /** For the rows of a table or of arrays. */
-  static JsonRecords ofRows(ImportOptions options) {
-    return new JsonRecords(options, false);
+  static JsonRecords ofRows(Path file, ImportOptions options, VectorColumns columns) {
+    return new JsonRecords(file, options, columns, false);
   }
 
-  private JsonRecords(ImportOptions options, boolean isJson) {
-    this.isJson = isJson;
+  private JsonRecords(Path file, ImportOptions options, VectorColumns columns, boolean isJson) {
+    this.file = file;
     this.options = options;
-    this.times = new Times(options.dateFormat());
-  }
-
-  /** Takes notice of the form of the first object. */
-  void note(ObjectNode first) {
-    Collection<String> names = names(first);
-    noteMissingTexts(first);
-    if (FieldNames.find(names, options.vectorField()).filter(first::hasNonNull).isPresent()) {
-      return;
-    }
-    if (usualVector(first).isEmpty()) {
-      List<String> lists = names.stream().filter(name -> isFloats(first.path(name))).toList();
-      // The text may be among the fields of the metadata.
-      List<String> fields = new ArrayList<>(names);
-      METADATA.forEach(name -> first.path(name).fieldNames().forEachRemaining(fields::add));
-      others = OtherVectors.of(lists, fields, options);
-      others.notice().ifPresent(notices::add);
-    }
-    usualVector(first)
-        .ifPresent(name -> notices.add("The vectors are in field %s.".formatted(name)));
+    this.columns = columns;
+    this.isJson = isJson;
+    this.idField = new NestedField(options.idField());
+    this.vectorField = new NestedField(options.vectorField());
+    this.textField = options.textField().map(NestedField::new);
+    this.metadata = new Metadata(options);
   }
 
   /**
    * In a collection without a default vector no record is refused, so a wrong name needs a word.
    */
-  private void noteMissingTexts(ObjectNode first) {
-    List<String> fields = new ArrayList<>(names(first));
-    METADATA.forEach(name -> first.path(name).fieldNames().forEachRemaining(fields::add));
+  static List<String> missingTexts(ObjectNode first, ImportOptions options) {
+    List<String> notices = new ArrayList<>();
+    List<String> fields = VectorColumns.fields(first, options);
     TargetShape shape = options.shape();
     for (String field : isExported(first) ? List.<String>of() : fields) {
       String defined = shape.spelled(field, fields);
@@ -91,26 +74,24 @@ final class JsonRecords {
               .formatted(
                   FieldNames.list(new TreeSet<>(shape.textFields())), FieldNames.list(fields)));
     }
-  }
-
-  private static boolean isFloats(JsonNode json) {
-    return isVector(json) && json.valueStream().anyMatch(JsonNode::isFloatingPointNumber);
-  }
-
-  /** See {@link RecordSource#passedOver}. */
-  Optional<String> passedOver() {
-    return others.passedOver();
-  }
-
-  List<String> notices() {
     return notices;
   }
 
   /**
-   * @param beside the vector, when it is not in the object; not copied
+   * The row of an object.
+   *
    * @param object is changed
+   * @param beside the vector, when it is not in the object; not copied
    */
-  ImportRecord toRecord(ObjectNode object, Optional<float[]> beside, Place place, String where) {
+  RecordReader.Row row(ObjectNode object, Optional<float[]> beside, Place place) {
+    String where = file + ": " + place;
+    return new RecordReader.Row(
+        place,
+        idField.get(object).flatMap(JsonRecords::id),
+        () -> toRecord(object, beside.map(numbers -> Vectors.checked(numbers, where)), place, where));
+  }
+
+  private ImportRecord toRecord(ObjectNode object, Optional<float[]> beside, Place place, String where) {
     if (isExported(object)) {
       if (object.path("vector").isArray()
           || object.path(TargetShape.VECTORS).isObject()
@@ -119,52 +100,45 @@ final class JsonRecords {
       }
       object.remove(List.of("version", "embed_later"));
     }
-    if (isJson && object.path(options.idField()).isObject()) {
-      throw new ImportException(where + " is not a record" + hint(object));
-    }
-    Optional<JsonNode> given = take(object, options.idField());
-    String id = id(given, where);
-    row++;
-    if (given.isPresent()
-        && options.textField().filter(options.idField()::equalsIgnoreCase).isPresent()) {
-      // In a list of words, the id is the text too.
-      object.set(options.textField().get(), given.get());
-    }
+    Optional<String> id = takeId(object, where);
     TargetShape shape = options.shape();
-    Optional<String> named = shape.takeVectors(object, where);
-    Optional<float[]> vector =
-        beside.or(() -> take(object, options.vectorField()).map(json -> vector(json, where)));
-    if (vector.isEmpty()) {
-      vector =
-          usualVector(object).flatMap(name -> take(object, name)).map(json -> vector(json, where));
+    if (beside.isEmpty()) {
+      moveNamedVectors(object, where);
     }
-    ObjectNode metadata = metadata(object, where);
-    Optional<String> text = vector.isPresent() ? Optional.empty() : text(metadata, where);
+    Optional<String> named = shape.takeVectors(object, where);
+    Optional<float[]> vector = beside.or(() -> takeVector(object, where));
+    Optional<JsonNode> outerText = textField.flatMap(field -> field.get(object));
+    List<String> warnings = metadata.unpack(object, where);
+    Optional<String> text =
+        vector.isPresent()
+            ? Optional.empty()
+            : outerText.or(() -> textField.flatMap(field -> field.get(object))).flatMap(json -> text(json, where));
     if (vector.isEmpty()
         && text.isEmpty()
         && named.isEmpty()
-        && !shape.takes(filled(metadata), options.skipEmpty())) {
+        && !shape.takes(filled(object), options.skipEmpty())) {
       throw new EmptyRecordException(
-          place,
           where
               + " has no vector in field "
               + options.vectorField()
               + options.textField().map(field -> " and no text in field " + field).orElse("")
-              + hint(metadata));
+              + hint(object));
     }
-    clean(metadata, where);
+    metadata.clean(object, where);
     return new ImportRecord(
         place,
-        id,
-        given.isEmpty(),
+        id.orElse(""),
+        id.isEmpty(),
         vector,
-        shape.sent(text, metadata),
-        metadata.toString().getBytes(StandardCharsets.UTF_8),
-        named);
+        shape.sent(text, object),
+        Metadata.bytes(object),
+        named,
+        Optional.empty(),
+        warnings);
   }
 
   private static List<String> filled(ObjectNode metadata) {
-    return names(metadata).stream()
+    return FieldNames.of(metadata).stream()
         .filter(name ->
             metadata.get(name).isContainerNode() || !metadata.get(name).asText("").isBlank())
         .toList();
@@ -172,12 +146,11 @@ final class JsonRecords {
 
   /** The record as it was: whatever its metadata holds, it is taken for nothing else. */
   private ImportRecord exported(ObjectNode object, Place place, String where) {
-    row++;
     return new ImportRecord(
         place,
-        id(Optional.of(object.path("id")), where),
+        id(object.path("id")).orElseThrow(() -> noId(where)),
         false,
-        Optional.ofNullable(object.get("vector")).map(json -> vector(json, where)),
+        Optional.ofNullable(object.get("vector")).map(json -> vector(json, "vector", where)),
         object.has("embed_later")
             ? options
                 .shape()
@@ -187,7 +160,8 @@ final class JsonRecords {
             : Optional.empty(),
         object.path("metadata").toString().getBytes(StandardCharsets.UTF_8),
         Optional.ofNullable(object.get(TargetShape.VECTORS)).map(JsonNode::toString),
-        Optional.ofNullable(object.get("passages")).map(JsonNode::toString));
+        Optional.ofNullable(object.get("passages")).map(JsonNode::toString),
+        List.of());
   }
 
   /** Whether {@code vecraft export} wrote the object: its version is not metadata then. */
@@ -195,148 +169,164 @@ final class JsonRecords {
     return object.path("metadata").isObject()
         && object.path("version").asText().matches("[0-9]{15,19}")
         && object.path("version").isTextual()
-        && EXPORTED.containsAll(names(object));
+        && EXPORTED.containsAll(FieldNames.of(object));
   }
 
-  private static Collection<String> names(ObjectNode object) {
-    return object.properties().stream().map(Map.Entry::getKey).toList();
-  }
-
-  /** Removes a field, whatever the letter case of its name; empty when it is missing or null. */
-  private static Optional<JsonNode> take(ObjectNode object, String name) {
-    JsonNode value = object.remove(name);
-    if (value == null) {
-      Optional<String> other = FieldNames.find(names(object), name);
-      value = other.map(object::remove).orElse(NullNode.getInstance());
+  private Optional<String> takeId(ObjectNode object, String where) {
+    if (isJson && object.path(options.idField()).isObject() && id(object.path(options.idField())).isEmpty()) {
+      throw new ImportException(where + " is not a record" + hint(object));
     }
-    return value.isNull() ? Optional.empty() : Optional.of(value);
-  }
-
-  private Optional<String> usualVector(ObjectNode object) {
-    return FieldNames.usualVectorOfObject(names(object), options)
-        .or(others::taken)
-        .filter(name -> isVector(object.get(name)));
-  }
-
-  private static boolean isVector(@org.jspecify.annotations.Nullable JsonNode json) {
-    return json != null && json.isArray() && json.size() > 1 && json.get(0).isNumber();
-  }
-
-  private String id(Optional<JsonNode> json, String where) {
-    if (json.isEmpty()) {
-      return options.idPrefix() + row;
+    Optional<JsonNode> given = idField.take(object);
+    if (given.isPresent()
+        && options.textField().filter(options.idField()::equalsIgnoreCase).isPresent()) {
+      // In a list of words, the id is the text too.
+      object.set(options.textField().get(), given.get());
     }
-    if (!json.get().isTextual() && !json.get().isIntegralNumber()) {
-      throw new ImportException(
-          where + ": the id in field " + options.idField() + " is neither a text nor an integer");
-    }
-    return json.get().asText();
+    return given.map(json -> id(json).orElseThrow(() -> noId(where)));
   }
 
-  private float[] vector(JsonNode json, String where) {
+  /** MongoDB wraps its ids in an object. */
+  private static Optional<String> id(JsonNode json) {
+    JsonNode id = json.size() == 1 && json.has("$oid") ? json.path("$oid") : json;
+    return id.isTextual() || id.isIntegralNumber() ? Optional.of(id.asText()) : Optional.empty();
+  }
+
+  private ImportException noId(String where) {
+    return new ImportException(
+        where + ": the id in field " + options.idField() + " is neither a text nor an integer");
+  }
+
+  /** Qdrant has the named vectors in place of the default one, which has the empty name there. */
+  private void moveNamedVectors(ObjectNode object, String where) {
+    if (!(vectorField.get(object).orElse(object.missingNode()) instanceof ObjectNode named)
+        || isOfSpark(named)
+        || (isJson && named.has("0"))) {
+      return;
+    }
+    vectorField.take(object);
+    named.forEachEntry((name, value) -> {
+      if (name.isEmpty()) {
+        object.set(options.vectorField(), value);
+      } else if (options.shape().vectors().contains(name)) {
+        object.set(TargetShape.VECTORS + "." + name, value);
+      } else {
+        throw undefined(name, value, where);
+      }
+    });
+  }
+
+  private ImportException undefined(String name, JsonNode value, String where) {
+    ObjectNode vectors = JsonNodeFactory.instance.objectNode();
+    ObjectNode definition = vectors.putObject(name);
+    if (value.isObject()) {
+      definition.put("kind", "sparse");
+    } else if (value.path(0).isArray()) {
+      definition.put("kind", "multi").put("dimension", value.path(0).size());
+    } else {
+      definition.put("dimension", value.size());
+    }
+    return new ImportException(
+        "%s: field %s has the named vector %s, which the collection lacks; define each with --vectors %s, or make one the default vector with --vector-field %s"
+            .formatted(
+                where,
+                options.vectorField(),
+                Vectors.shortened(name),
+                ShellWords.quoted(vectors.toString()),
+                ShellWords.quoted(options.vectorField() + "." + name)));
+  }
+
+  private Optional<float[]> takeVector(ObjectNode object, String where) {
+    // The values of a sparse vector mean nothing without its indices.
+    NestedField field =
+        vectorField
+            .parent()
+            .filter(parent -> parent.get(object).filter(JsonRecords::isOfSpark).isPresent())
+            .orElse(vectorField);
+    Optional<JsonNode> given = field.take(object);
+    if (given.isPresent()) {
+      return Optional.of(vector(given.get(), options.vectorField(), where));
+    }
+    for (String name : columns.fields()) {
+      JsonNode value = object.path(name);
+      if (value.isNull()) {
+        object.remove(name);
+      } else if (value.size() > 1 || (value.isTextual() && !value.textValue().isBlank())) {
+        return Optional.of(vector(object.remove(name), name, where));
+      }
+    }
+    return FieldNames.usualVectorOfObject(FieldNames.of(object), options)
+        .filter(name -> VectorColumns.isVector(object.path(name)))
+        .map(name -> vector(object.remove(name), name, where));
+  }
+
+  /** Spark ML writes a vector as an object whose type is 1 if it is dense, and 0 if sparse. */
+  private static boolean isOfSpark(JsonNode json) {
+    return json.path("type").isIntegralNumber() && json.path("values").isArray();
+  }
+
+  private static float[] vector(JsonNode json, String field, String where) {
+    if (json.isTextual()) {
+      String text = json.textValue().strip();
+      if (text.startsWith("[") || Vectors.isEncoded(text)) {
+        return Vectors.parse(text, where);
+      }
+    } else if (isOfSpark(json)) {
+      return json.path("type").asInt() == 0
+          ? dense(json, where)
+          : vector(json.path("values"), field, where);
+    }
     if (!json.isArray() || json.isEmpty()) {
       throw new ImportException(
-          where + ": field " + options.vectorField() + " is not an array of numbers");
+          where + ": field " + field + " is not an array of numbers"
+              + (json.isTextual() ? ", nor base64 of little-endian 32-bit floats" : ""));
     }
-    float[] vector = new float[json.size()];
+    return numbers(json, where);
+  }
+
+  private static float[] numbers(JsonNode array, String where) {
+    float[] vector = new float[array.size()];
     for (int i = 0; i < vector.length; i++) {
-      if (!json.get(i).isNumber()) {
+      if (!array.get(i).isNumber()) {
         throw new ImportException(where + ": number " + i + " of the vector is not a number");
       }
-      vector[i] = json.get(i).floatValue();
+      vector[i] = array.get(i).floatValue();
     }
     return Vectors.checked(vector, where);
   }
 
+  private static float[] dense(JsonNode sparse, String where) {
+    JsonNode indices = sparse.path("indices");
+    int size = sparse.path("size").asInt();
+    if (size < 1
+        || size > Vectors.DIMENSION_MAX
+        || indices.size() != sparse.path("values").size()
+        || indices.valueStream().anyMatch(index -> index.asInt(-1) < 0 || index.asInt() >= size)) {
+      throw new ImportException(where + ": the size, indices and values of the sparse vector disagree");
+    }
+    float[] vector = new float[size];
+    float[] values = indices.isEmpty() ? new float[0] : numbers(sparse.path("values"), where);
+    for (int i = 0; i < values.length; i++) {
+      vector[indices.path(i).asInt()] = values[i];
+    }
+    return vector;
+  }
+
   /** The text, which stays in the metadata. */
-  private Optional<String> text(ObjectNode metadata, String where) {
-    Optional<String> name =
-        options.textField().flatMap(field -> FieldNames.find(names(metadata), field));
-    Optional<JsonNode> json =
-        name.map(field -> metadata.path(field)).filter(value -> !value.isNull());
-    if (json.isPresent() && !json.get().isTextual()) {
+  private Optional<String> text(JsonNode json, String where) {
+    if (!json.isTextual()) {
       throw new ImportException(
           where + ": field " + options.textField().orElse("") + " is not a text");
     }
     // The server takes no blank text.
-    return json.map(JsonNode::textValue).filter(value -> !value.isBlank());
-  }
-
-  private static ObjectNode metadata(ObjectNode object, String where) {
-    for (String name : METADATA) {
-      if (object.get(name) instanceof ObjectNode inner) {
-        object.remove(name);
-        for (String field : names(inner)) {
-          if (object.has(field)) {
-            throw new ImportException(
-                where + ": field " + field + " appears next to " + name + " and in it");
-          }
-        }
-        object.setAll(inner);
-        return object;
-      }
-    }
-    return object;
-  }
-
-  /** Leaves out missing numbers, and writes declared times as the server takes them. */
-  private void clean(ObjectNode metadata, String where) {
-    for (String name : names(metadata)) {
-      JsonNode value = metadata.path(name);
-      if (isNaN(value, name, where)) {
-        metadata.remove(name);
-      } else if (value.isContainerNode()) {
-        cleanInner(value, name, where);
-      } else if (value.isTextual() && options.types().get(name) == FieldType.DATETIME) {
-        String time =
-            times
-                .read(value.textValue())
-                .orElseThrow(() ->
-                    new ImportException(
-                        "%s: %s is '%s', declared datetime; expected %s"
-                            .formatted(
-                                where,
-                                name,
-                                Vectors.shortened(value.textValue()),
-                                Cells.expected(FieldType.DATETIME))));
-        metadata.set(name, TextNode.valueOf(time));
-      }
-    }
-  }
-
-  private static void cleanInner(JsonNode container, String name, String where) {
-    if (container instanceof ArrayNode array) {
-      for (int i = 0; i < array.size(); i++) {
-        if (isNaN(array.get(i), name, where)) {
-          array.setNull(i);
-        } else {
-          cleanInner(array.get(i), name, where);
-        }
-      }
-    } else if (container instanceof ObjectNode object) {
-      for (String field : names(object)) {
-        if (isNaN(object.path(field), name, where)) {
-          object.remove(field);
-        } else {
-          cleanInner(object.path(field), name, where);
-        }
-      }
-    }
-  }
-
-  private static boolean isNaN(JsonNode value, String name, String where) {
-    if (!value.isDouble() && !value.isFloat()) {
-      return false;
-    }
-    double number = value.doubleValue();
-    if (Double.isInfinite(number)) {
-      throw new ImportException(where + ": field " + name + " is infinite; write a number or null");
-    }
-    return Double.isNaN(number);
+    return Optional.of(json.textValue()).filter(value -> !value.isBlank());
   }
 
   /** What may help when an object is not a record. */
   private String hint(ObjectNode object) {
+    if (columns.nested().isPresent()) {
+      return "; if the vectors are in %s, use --vector-field %s"
+          .formatted(columns.nested().get(), ShellWords.quoted(columns.nested().get()));
+    }
     return isJson ? arrangement(object).orElseGet(() -> fields(object)) : fields(object);
   }
 
@@ -351,18 +341,22 @@ final class JsonRecords {
     for (Map.Entry<String, JsonNode> field : object.properties()) {
       if (field.getValue().isArray() && field.getValue().path(0).isObject()) {
         return Optional.of(
-            ": the records seem to be in its field %s; take them out with jq -c '.%s[]'"
-                .formatted(Vectors.shortened(field.getKey()), Vectors.shortened(field.getKey())));
+            ": the records seem to be in its field %s; take them out with jq -c %s"
+                .formatted(Vectors.shortened(field.getKey()), ShellWords.quoted(jqItems(field.getKey()))));
       }
     }
     return Optional.empty();
+  }
+
+  private static String jqItems(String field) {
+    return "." + (field.matches("[A-Za-z_]\\w*") ? field : TextNode.valueOf(field).toString()) + "[]";
   }
 
   private static String fields(ObjectNode object) {
     return object.isEmpty()
         ? ""
         : "; its fields are "
-            + FieldNames.list(names(object))
+            + FieldNames.list(FieldNames.of(object))
             + ". Name one with --vector-field or --text-field";
   }
 }

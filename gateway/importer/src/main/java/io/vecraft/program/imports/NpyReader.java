@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The rows of a two-dimensional array that NumPy saved, a block of them at a time. Ids are row
@@ -17,7 +16,6 @@ final class NpyReader implements RecordReader {
   private static final int BLOCK_BYTES = 8 << 20;
 
   private final Path file;
-  private final ImportOptions options;
   private final FileChannel channel;
   private final NpyHeader header;
   private final int blockRows;
@@ -26,9 +24,8 @@ final class NpyReader implements RecordReader {
   private long blockEnd;
   private long row;
 
-  private NpyReader(Path file, ImportOptions options, FileChannel channel, NpyHeader header) {
+  private NpyReader(Path file, FileChannel channel, NpyHeader header) {
     this.file = file;
-    this.options = options;
     this.channel = channel;
     this.header = header;
     int rowBytes = header.columns() * header.bytes();
@@ -36,7 +33,13 @@ final class NpyReader implements RecordReader {
     this.block = ByteBuffer.allocate(blockRows * rowBytes).order(header.order());
   }
 
-  static NpyReader open(Path file, ImportOptions options) throws IOException {
+  static RecordFile scan(Path file) throws IOException {
+    try (NpyReader reader = open(file)) {
+      return new RecordFile(Outline.ofMatrix(reader.header.rows()), () -> open(file));
+    }
+  }
+
+  private static NpyReader open(Path file) throws IOException {
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
     try {
       NpyHeader header =
@@ -47,7 +50,7 @@ final class NpyReader implements RecordReader {
             "%s has %d bytes, its shape (%d, %d) needs %d"
                 .formatted(file, channel.size(), header.rows(), header.columns(), needed));
       }
-      return new NpyReader(file, options, channel, header);
+      return new NpyReader(file, channel, header);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -55,17 +58,7 @@ final class NpyReader implements RecordReader {
   }
 
   @Override
-  public OptionalLong total() {
-    return OptionalLong.of(header.rows());
-  }
-
-  @Override
-  public double fraction() {
-    return (double) row / header.rows();
-  }
-
-  @Override
-  public Optional<ImportRecord> read() {
+  public Optional<Row> read() {
     if (row == header.rows()) {
       return Optional.empty();
     }
@@ -80,16 +73,7 @@ final class NpyReader implements RecordReader {
           header.fortranOrder() ? column * rows + inBlock : inBlock * vector.length + column;
       vector[column] = (float) header.number(block, element * header.bytes());
     }
-    Vectors.checked(vector, file + ": row " + row);
-    Place place = Place.row(row);
-    return Optional.of(
-        new ImportRecord(
-            place,
-            options.idPrefix() + row++,
-            true,
-            Optional.of(vector),
-            Optional.empty(),
-            Vectors.noMetadata()));
+    return Optional.of(Row.ofVector(file, row++, vector));
   }
 
   private void fill() {

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
@@ -94,9 +93,18 @@ final class NpzReader implements RecordReader {
     }
   }
 
-  NpzReader(Path file, ImportOptions options) throws IOException {
+  static RecordFile scan(Path file, ImportOptions options) throws IOException {
+    try (NpzReader reader = new NpzReader(file, options)) {
+      IdSource source = reader.columns.containsKey(options.idField()) ? IdSource.GIVEN : IdSource.ROW_NUMBERS;
+      return new RecordFile(
+          new Outline(reader.rows, source, reader.vectors.isPresent(), Map.of(), reader.notices, Optional.empty()),
+          () -> new NpzReader(file, options));
+    }
+  }
+
+  private NpzReader(Path file, ImportOptions options) throws IOException {
     this.file = file;
-    this.records = JsonRecords.ofRows(options);
+    this.records = JsonRecords.ofRows(file, options, VectorColumns.UNKNOWN);
     this.zip = new ZipFile(file.toFile());
     try {
       Map<String, Column> arrays = open();
@@ -173,12 +181,10 @@ final class NpzReader implements RecordReader {
   }
 
   @Override
-  public Optional<ImportRecord> read() throws IOException {
+  public Optional<Row> read() throws IOException {
     if (row == rows) {
       return Optional.empty();
     }
-    Place place = Place.row(row);
-    String where = file + ": " + place;
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     for (Map.Entry<String, Column> column : columns.entrySet()) {
       JsonNode value = column.getValue().json();
@@ -194,25 +200,9 @@ final class NpzReader implements RecordReader {
       for (int i = 0; i < numbers.length; i++) {
         numbers[i] = (float) header.number(bytes, i * header.bytes());
       }
-      vector = Optional.of(Vectors.checked(numbers, where));
+      vector = Optional.of(numbers);
     }
-    row++;
-    return Optional.of(records.toRecord(object, vector, place, where));
-  }
-
-  @Override
-  public double fraction() {
-    return (double) row / rows;
-  }
-
-  @Override
-  public OptionalLong total() {
-    return OptionalLong.of(rows);
-  }
-
-  @Override
-  public List<String> notices() {
-    return notices;
+    return Optional.of(records.row(object, vector, Place.row(row++)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vecraft.program.imports;
 
+import io.vecraft.program.failure.ShellWords;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,21 @@ record OtherVectors(Optional<String> taken, Optional<String> passedOver, Optiona
                 .formatted(
                     text.get(),
                     FieldNames.list(lists),
-                    lists.size() == 1 ? lists.getFirst() : "FIELD")));
+                    lists.size() == 1 ? ShellWords.quoted(lists.getFirst()) : "FIELD")));
+  }
+
+  /**
+   * Whether a vector that is written as text stays metadata: the collection embeds the records'
+   * texts, and the vector may be that of another model.
+   */
+  static boolean prefersText(Collection<String> fields, ImportOptions options) {
+    return options.shape().embeds()
+        && options.textField().flatMap(name -> FieldNames.find(fields, name)).isPresent();
+  }
+
+  /** The warning about a field that looks like the vector and is not read as such. */
+  static String notTaken(String field) {
+    return "warning: %s becomes metadata. If it holds the vectors, use --vector-field %s."
+        .formatted(field, ShellWords.quoted(field));
   }
 }

@@ -4,17 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.hardwood.metadata.CompressionCodec;
+import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.RowReader;
 import dev.hardwood.row.PqList;
 import dev.hardwood.schema.SchemaNode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
@@ -33,61 +36,113 @@ final class ParquetReader implements RecordReader {
 
   private final Path file;
   private final ParquetFileReader parquet;
-  private final RowReader rows;
-  private final JsonRecords records;
+  private final ImportOptions options;
   private final List<SchemaNode> fields;
   private final List<String> names;
   private final int[] metadata;
   private final Optional<PandasFooter.Range> index;
   private final Optional<String> vector;
-  private final Optional<String> passedOver;
   private final Optional<DimensionColumns> dimensions;
   private final List<String> notices = new ArrayList<>();
+  private final JsonRecords records;
   private final long count;
+  private @Nullable RowReader rows;
   private long row;
 
-  ParquetReader(Path file, ImportOptions options) throws IOException {
+  /** Reads the footer, and rows only if no column of lists or numbers is plainly the vector. */
+  static RecordFile scan(Path file, ImportOptions options) throws IOException {
+    try (var reader = new ParquetReader(file, options, VectorColumns.UNKNOWN)) {
+      VectorColumns columns =
+          reader.vector.isPresent() || reader.dimensions.isPresent()
+              ? VectorColumns.UNKNOWN
+              : VectorColumns.of(reader.sample(), options);
+      List<String> notices = new ArrayList<>(columns.notices());
+      notices.addAll(reader.notices);
+      return new RecordFile(
+          new Outline(reader.count, reader.ids(), columns.isPresent(), Map.of(), notices, columns.others().passedOver()),
+          () -> new ParquetReader(file, options, columns));
+    }
+  }
+
+  private ParquetReader(Path file, ImportOptions options, VectorColumns columns) throws IOException {
     this.file = file;
-    this.records = JsonRecords.ofRows(options);
+    this.options = options;
+    this.records = JsonRecords.ofRows(file, options, columns);
     this.parquet = open(file);
     try {
       refuseCompression();
       fields = parquet.getFileSchema().getRootNode().children();
       names = fields.stream().map(SchemaNode::name).toList();
       count = parquet.getFileMetaData().numRows();
-      List<SchemaNode> lists =
-          fields.stream()
-              .filter(field -> field instanceof SchemaNode.GroupNode group && group.isList())
-              .toList();
-      List<String> listNames = lists.stream().map(SchemaNode::name).toList();
+      List<String> lists = lists(_ -> true);
       Optional<String> named =
-          FieldNames.find(listNames, options.vectorField())
-              .or(() -> FieldNames.usualVector(listNames, options));
+          FieldNames.find(lists, options.vectorField())
+              .or(() -> FieldNames.usualVector(lists, options));
+      Optional<String> asked = new NestedField(options.vectorField()).column(names);
+      boolean isNested = asked.filter(name -> !name.equalsIgnoreCase(options.vectorField())).isPresent();
       dimensions =
-          named.isPresent() || !options.shape().hasVector()
+          named.isPresent() || isNested || !options.shape().hasVector()
               ? Optional.empty()
               : DimensionColumns.find(names);
-      List<String> floats =
-          named.isPresent() || dimensions.isPresent()
-              ? List.of()
-              : lists.stream()
-                  .filter(list -> ParquetValues.isFloat(ParquetValues.element(list)))
-                  .map(SchemaNode::name)
-                  .toList();
-      OtherVectors others = OtherVectors.of(floats, names, options);
-      vector = named.or(others::taken);
-      passedOver = others.passedOver();
-      others.notice().ifPresent(notices::add);
+      // A column with a name of vectors may hold them as text, which only its values show.
+      boolean mayBeOther = dimensions.isEmpty() && asked.isEmpty() && FieldNames.usualVector(names, options).isEmpty();
+      vector =
+          named.or(() ->
+              mayBeOther
+                  ? OtherVectors.of(lists(ParquetValues::isFloat), names, options).taken()
+                  : Optional.empty());
       metadata = IntStream.range(0, names.size()).filter(this::isMetadata).toArray();
       PandasFooter pandas = new PandasFooter(parquet.getFileMetaData().keyValueMetadata());
       refuseColumns(pandas);
       index = index(pandas);
-      note(options, pandas);
-      rows = parquet.rowReader();
-    } catch (IOException | RuntimeException e) {
+      note(pandas);
+    } catch (RuntimeException e) {
       parquet.close();
-      throw e instanceof ImportException known ? known : unreadable(e);
+      throw e instanceof ImportException ? e : unreadable(e);
     }
+  }
+
+  private List<String> lists(Predicate<SchemaNode> element) {
+    return fields.stream()
+        .filter(field -> field instanceof SchemaNode.GroupNode group && group.isList())
+        .filter(list -> element.test(ParquetValues.element(list)))
+        .map(SchemaNode::name)
+        .toList();
+  }
+
+  private IdSource ids() {
+    Optional<String> name = new NestedField(options.idField()).column(names);
+    if (name.isEmpty()) {
+      boolean isIndex = index.filter(range -> range.name().equalsIgnoreCase(options.idField())).isPresent();
+      return isIndex ? IdSource.GIVEN : IdSource.ROW_NUMBERS;
+    }
+    boolean isFull =
+        fields.get(names.indexOf(name.get())) instanceof SchemaNode.PrimitiveNode leaf
+            && parquet.getFileMetaData().rowGroups().stream()
+                .filter(group -> group.numRows() > 0)
+                .map(group -> group.columns().get(leaf.columnIndex()).metaData().statistics())
+                .allMatch(known -> leaf.maxDefinitionLevel() == 0 || (known != null && Long.valueOf(0).equals(known.nullCount())));
+    return isFull ? IdSource.GIVEN : IdSource.MIXED;
+  }
+
+  /** Reads rows until each column that may hold the vectors has had a value. */
+  private VectorColumns.Sample sample() {
+    List<String> open =
+        IntStream.of(metadata)
+            .mapToObj(fields::get)
+            .filter(field -> !(field instanceof SchemaNode.PrimitiveNode leaf) || leaf.type() == PhysicalType.BYTE_ARRAY)
+            .map(SchemaNode::name)
+            .toList();
+    var sample = new VectorColumns.Sample(options);
+    try {
+      while (!sample.isComplete(open) && row < count) {
+        sample.add(object(nextRow()));
+        row++;
+      }
+    } catch (IOException | RuntimeException e) {
+      // The import reports the fault when it gets there, unless its limit ends it earlier.
+    }
+    return sample;
   }
 
   private static ParquetFileReader open(Path file) throws IOException {
@@ -148,7 +203,13 @@ final class ParquetReader implements RecordReader {
     return range;
   }
 
-  private void note(ImportOptions options, PandasFooter pandas) {
+  private void note(PandasFooter pandas) {
+    vector
+        .filter(lists(ParquetValues::isByte)::contains)
+        .ifPresent(name ->
+            notices.add(
+                "warning: each byte in column %s becomes a dimension. If they are packed floats or bits, as Milvus writes them, convert them to lists of floats first"
+                    .formatted(name)));
     vector
         .filter(name -> !name.equals(options.vectorField()))
         .ifPresent(name -> notices.add("The vectors are in column %s.".formatted(name)));
@@ -178,8 +239,14 @@ final class ParquetReader implements RecordReader {
     }
   }
 
-  private ImportException unreadable(Exception e) {
+  private ImportException unreadable(Throwable e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof OutOfMemoryError) {
+        return new ImportException(
+            "%s has pages or rows that are too large for the importer's memory; give it more, as with VECRAFT_CLIENT_HEAP=4g, or write smaller row groups"
+                .formatted(file),
+            e);
+      }
       if (cause instanceof LinkageError) {
         return new ImportException(
             "%s: the native library for its compression does not load (%s); %s"
@@ -192,28 +259,34 @@ final class ParquetReader implements RecordReader {
   }
 
   @Override
-  public Optional<ImportRecord> read() {
-    Place place = Place.row(row);
-    String where = file + ": " + place;
-    ObjectNode object;
-    Optional<float[]> numbers;
+  public Optional<Row> read() {
+    if (row == count) {
+      return Optional.empty();
+    }
     try {
-      if (!rows.hasNext()) {
-        return Optional.empty();
-      }
-      rows.next();
-      numbers = vector(where);
-      object = object();
+      RowReader values = nextRow();
+      Row read = records.row(object(values), vector(values), Place.row(row));
+      row++;
+      return Optional.of(read);
     } catch (ImportException e) {
       throw e;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
       throw unreadable(e);
     }
-    row++;
-    return Optional.of(records.toRecord(object, numbers, place, where));
   }
 
-  private ObjectNode object() {
+  private RowReader nextRow() throws IOException {
+    if (rows == null) {
+      rows = parquet.rowReader();
+    }
+    if (!rows.hasNext()) {
+      throw new EOFException();
+    }
+    rows.next();
+    return rows;
+  }
+
+  private ObjectNode object(RowReader rows) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     index.ifPresent(range -> object.put(range.name(), range.at(row)));
     for (int column : metadata) {
@@ -238,15 +311,15 @@ final class ParquetReader implements RecordReader {
         && dimensions.filter(found -> found.columns().contains(column)).isEmpty();
   }
 
-  private Optional<float[]> vector(String where) {
+  private Optional<float[]> vector(RowReader rows) {
     if (dimensions.isPresent()) {
       List<Integer> columns = dimensions.get().columns();
       float[] numbers = new float[columns.size()];
       for (int i = 0; i < numbers.length; i++) {
         int column = columns.get(i);
-        numbers[i] = number(rows.getValue(column), fields.get(column), i, where);
+        numbers[i] = number(rows.getValue(column), fields.get(column));
       }
-      return Optional.of(Vectors.checked(numbers, where));
+      return Optional.of(numbers);
     }
     int column = vector.map(names::indexOf).orElse(-1);
     if (column < 0 || rows.isNull(column)) {
@@ -256,43 +329,29 @@ final class ParquetReader implements RecordReader {
     SchemaNode element = ParquetValues.element(fields.get(column));
     float[] numbers = new float[list.size()];
     for (int i = 0; i < numbers.length; i++) {
-      numbers[i] = number(list.get(i), element, i, where);
+      numbers[i] = number(list.get(i), element);
     }
-    return Optional.of(Vectors.checked(numbers, where));
+    return Optional.of(numbers);
   }
 
-  private static float number(@Nullable Object value, SchemaNode node, int at, String where) {
+  /** NaN for what is no number, so that the row is refused and the reader continues. */
+  private static float number(@Nullable Object value, SchemaNode node) {
+    if (value instanceof Float number) {
+      return number;
+    }
     if (value instanceof Number number) {
       return ParquetValues.isUnsigned(node)
           ? ParquetValues.json(number, node).floatValue()
           : number.floatValue();
     }
-    throw new ImportException(where + ": number " + at + " of the vector is not a number");
-  }
-
-  @Override
-  public Optional<String> passedOver() {
-    return passedOver;
-  }
-
-  @Override
-  public double fraction() {
-    return count == 0 ? 1 : (double) row / count;
-  }
-
-  @Override
-  public OptionalLong total() {
-    return OptionalLong.of(count);
-  }
-
-  @Override
-  public List<String> notices() {
-    return notices;
+    return Float.NaN;
   }
 
   @Override
   public void close() throws IOException {
-    rows.close();
+    if (rows != null) {
+      rows.close();
+    }
     parquet.close();
   }
 }

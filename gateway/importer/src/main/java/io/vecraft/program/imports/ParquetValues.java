@@ -103,6 +103,13 @@ final class ParquetValues {
     };
   }
 
+  static boolean isByte(SchemaNode node) {
+    return node instanceof PrimitiveNode leaf
+        && leaf.logicalType() instanceof LogicalType.IntType type
+        && !type.isSigned()
+        && type.bitWidth() == Byte.SIZE;
+  }
+
   static boolean isFloat(SchemaNode node) {
     return node instanceof PrimitiveNode leaf
         && (leaf.type() == PhysicalType.FLOAT

@@ -7,8 +7,17 @@ package io.vecraft.program.imports;
  * @param unit {@code line}, {@code row} or {@code record}
  * @param number counted as the program counts that shows such a file: lines and the rows of a
  *     spreadsheet from 1, the rows of an array from 0
+ * @param part the position of the file among those of the import
+ * @param file its name; empty if the import has no other file
  */
-public record Place(String unit, long number) {
+public record Place(String unit, long number, int part, String file) {
+  private static final int NUMBER_BITS = 40;
+
+  /** A place in the only file. */
+  public Place(String unit, long number) {
+    this(unit, number, 0, "");
+  }
+
   static Place line(long number) {
     return new Place("line", number);
   }
@@ -17,8 +26,22 @@ public record Place(String unit, long number) {
     return new Place("row", number);
   }
 
+  /** A number that orders the places of an import. */
+  public long key() {
+    return (long) part << NUMBER_BITS | number;
+  }
+
+  static int partOf(long key) {
+    return (int) (key >>> NUMBER_BITS);
+  }
+
+  /** The place of the same file that has the key. */
+  Place at(long key) {
+    return new Place(unit, key & ((1L << NUMBER_BITS) - 1), part, file);
+  }
+
   @Override
   public String toString() {
-    return unit + " " + number;
+    return unit + " " + number + (file.isEmpty() ? "" : " of " + file);
   }
 }

@@ -2,33 +2,60 @@ package io.vecraft.program.imports;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.Supplier;
 
-/** What a format has to provide; {@link FileSource} makes a {@link RecordSource} of it. */
+/** One pass over the rows of a file; {@link FileSource} makes a {@link RecordSource} of them. */
 interface RecordReader extends Closeable {
+  RecordReader EMPTY =
+      new RecordReader() {
+        @Override
+        public Optional<Row> read() {
+          return Optional.empty();
+        }
+
+        @Override
+        public void close() {}
+      };
 
   /**
-   * The next record; empty after the last.
+   * One row, whose faults leave the reader intact.
    *
-   * @throws ImportException when the file is not what it should be; names the line or row
+   * @param id that the file has for it, as far as it can be read
+   * @param content makes the record once, or throws an {@link ImportException} with its fault
    */
-  Optional<ImportRecord> read() throws IOException;
+  record Row(Place place, Optional<String> id, Supplier<ImportRecord> content) {
+    static Row bad(Place place, Optional<String> id, ImportException fault) {
+      return new Row(
+          place,
+          id,
+          () -> {
+            throw fault;
+          });
+    }
 
-  /** How much of the file has been read, from 0 to 1. */
-  double fraction();
-
-  default OptionalLong total() {
-    return OptionalLong.empty();
+    /** A row of a matrix. */
+    static Row ofVector(Path file, long row, float[] vector) {
+      Place place = Place.row(row);
+      return new Row(
+          place,
+          Optional.empty(),
+          () ->
+              new ImportRecord(
+                  place,
+                  "",
+                  true,
+                  Optional.of(Vectors.checked(vector, file + ": " + place)),
+                  Optional.empty(),
+                  Vectors.noMetadata()));
+    }
   }
 
-  /** See {@link RecordSource#passedOver}. */
-  default Optional<String> passedOver() {
-    return Optional.empty();
-  }
-
-  default List<String> notices() {
-    return List.of();
-  }
+  /**
+   * The next row; empty after the last.
+   *
+   * @throws ImportException when the rest of the file cannot be read; names the line or row
+   */
+  Optional<Row> read() throws IOException;
 }

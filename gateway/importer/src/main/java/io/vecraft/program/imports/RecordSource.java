@@ -3,37 +3,24 @@ package io.vecraft.program.imports;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
- * The records of a file in their order, read as they are asked for. For use by one thread, but for
- * {@link #fractionRead}.
+ * The records of the files of an import in their order, read as they are asked for. For use by one
+ * thread.
  *
- * <p>{@link #hasNext} and {@link #next} throw {@link ImportException} that names the line or row
- * when the file is not what it should be.
+ * <p>{@link #next} throws {@link ImportException} that names the line or row when a file is not
+ * what it should be.
  */
 public interface RecordSource extends Iterator<ImportRecord>, AutoCloseable {
 
-  /** How many records there are, when the format says so without being read. */
-  OptionalLong totalHint();
+  /** How many rows will be read, those that are left out included. */
+  long total();
 
-  /** How much of the file has been read, from 0 to 1; never decreases. Any thread may ask. */
-  double fractionRead();
-
-  /**
-   * What the reader chose and the user may want to change, one sentence each: the separator, the
-   * encoding, the types of columns, columns and lines that were left out. Complete once the source
-   * is open.
-   */
-  List<String> notices();
-
-  /** The only field with lists of floats, where it became metadata because there is a text. */
-  default Optional<String> passedOver() {
-    return Optional.empty();
-  }
-
-  /** The first record of the file, however far it has been read; empty when it holds none. */
+  /** The first record, however far the source has been read; empty when it holds none. */
   Optional<ImportRecord> first();
+
+  /** The place of a record that has been read, by its {@link Place#key}. */
+  Place place(long key);
 
   /** The records without a vector or text that were left out so far. */
   default Skipped skipped() {

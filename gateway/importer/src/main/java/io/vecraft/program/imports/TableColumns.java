@@ -1,13 +1,14 @@
 package io.vecraft.program.imports;
 
 import io.vecraft.index.filter.FieldType;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -32,18 +33,18 @@ record TableColumns(
   /** The name that pandas gives to such a column when it reads it back. */
   private static final String UNNAMED = "Unnamed: 0";
 
-  private static final Pattern ARRAY =
-      Pattern.compile("\\s*[\\[{(]\\s*[-+.0-9eE]+(\\s*[,;\\s]\\s*[-+.0-9eE]+)+\\s*[\\])}]\\s*");
-
   /**
    * @param rows the first rows of the table
    * @throws ImportException when there are neither vectors nor texts, or two columns of one name
    */
   static TableColumns find(
-      TableInput table, TableHeader header, List<TableInput.Row> rows, ImportOptions options) {
+      TableInput table, TableHeader header, List<TableInput.Row> rows, ImportOptions options) throws IOException {
     String where = table.name() + ": " + table.place(header.number());
     List<String> names = header.names();
     refuseTwice(names, where);
+    if (header.isMissing()) {
+      requirePositions(names, where, options);
+    }
     List<String> notices = new ArrayList<>();
     OptionalInt id = wanted(names, options.idField(), ImportOptions.defaults().idField(), where);
     OptionalInt vector =
@@ -54,7 +55,7 @@ record TableColumns(
             : wanted(names, options.textField().get(), "text", where);
     Optional<DimensionColumns> dimensions = Optional.empty();
     if (vector.isEmpty()) {
-      vector = usualVector(names, header, rows, options);
+      vector = usualVector(table, header, rows, options, notices);
       vector.ifPresent(
           column -> notices.add("The vectors are in column %s.".formatted(names.get(column))));
     }
@@ -112,13 +113,24 @@ record TableColumns(
     IntStream.range(0, names.size())
         .filter(c -> shape.isContent(names.get(c)))
         .forEach(holders::add);
-    vector.ifPresent(holders::add);
     text.ifPresent(holders::add);
     dimensions.ifPresent(found -> holders.addAll(found.columns()));
-    return holders.stream()
-        .allMatch(column ->
-            column >= row.cells().size()
-                || ColumnScan.isMissing(row.cells().get(column), Optional.empty()));
+    return vector.stream().allMatch(column -> isNoVector(row.cell(column)))
+        && holders.stream().allMatch(column -> ColumnScan.isMissing(row.cell(column), Optional.empty()));
+  }
+
+  static boolean isNoVector(String cell) {
+    return ColumnScan.isMissing(cell, Optional.of(FieldType.FLOAT));
+  }
+
+  /** Without a header, the ids would silently become metadata, and row numbers the ids. */
+  private static void requirePositions(List<String> names, String where, ImportOptions options) {
+    if (names.size() > 1 && !names.contains(options.idField()) && !names.contains(options.vectorField())) {
+      throw new ImportException(
+          where
+              + " holds a vector, so the file has no header. Write it with one, in PostgreSQL with"
+              + " (FORMAT csv, HEADER), or name the column of the ids by its position: --id-field column1");
+    }
   }
 
   /** What a row lacks that is no record: {@code no text in column text}. */
@@ -185,37 +197,60 @@ record TableColumns(
 
   /** A column with a usual name of vectors, or else the only one that holds arrays of numbers. */
   private static OptionalInt usualVector(
-      List<String> names, TableHeader header, List<TableInput.Row> rows, ImportOptions options) {
-    Optional<TableInput.Row> first =
-        rows.stream().filter(row -> row.number() > header.number() && !row.isBlank()).findFirst();
-    List<String> cells = first.map(TableInput.Row::cells).orElse(List.of());
-    Optional<String> named = FieldNames.usualVector(names, options);
+      TableInput table, TableHeader header, List<TableInput.Row> rows, ImportOptions options, List<String> notices)
+      throws IOException {
+    List<String> names = header.names();
+    Optional<TableInput.Row> first = rows.stream().filter(header::isAbove).findFirst();
+    Optional<Integer> named = FieldNames.usualVector(names, options).map(names::indexOf);
+    if (named.filter(column -> looksLikeVector(first.map(row -> row.cell(column)).orElse(""))).isPresent()) {
+      return OptionalInt.of(named.get());
+    }
+    List<String> values = firstValues(table, header);
     if (named.isPresent()) {
-      int column = names.indexOf(named.get());
-      if (column >= cells.size() || looksLikeVector(cells.get(column))) {
-        return OptionalInt.of(column);
+      String value = values.get(named.get());
+      if ((looksLikeVector(value) || Vectors.isEncoded(value)) && !OtherVectors.prefersText(names, options)) {
+        return OptionalInt.of(named.get());
+      }
+      if (Vectors.mayBeEncoded(value)) {
+        notices.add(OtherVectors.notTaken(names.get(named.get())));
+        return OptionalInt.empty();
       }
     }
-    OptionalInt only = OptionalInt.empty();
-    for (int i = 0; i < Math.min(cells.size(), names.size()); i++) {
-      if (options.shape().mayBeDefault(names.get(i))
-          && ARRAY.matcher(shortArray(cells.get(i))).matches()) {
-        if (only.isPresent()) {
-          return OptionalInt.empty();
+    List<Integer> arrays = arrays(names, first.map(TableInput.Row::cells).orElse(List.of()), options);
+    if (arrays.size() == 1) {
+      return OptionalInt.of(arrays.getFirst());
+    }
+    // Next to a text, a column with gaps may be coordinates or tags, and the user decides.
+    OtherVectors others = OtherVectors.of(arrays(names, values, options).stream().map(names::get).toList(), names, options);
+    others.notice().ifPresent(notices::add);
+    return others.taken().filter(_ -> DimensionColumns.find(names).isEmpty()).stream().mapToInt(names::indexOf).findFirst();
+  }
+
+  private static List<Integer> arrays(List<String> names, List<String> cells, ImportOptions options) {
+    return IntStream.range(0, Math.min(cells.size(), names.size()))
+        .filter(i -> options.shape().mayBeDefault(names.get(i)) && Vectors.isArrayText(cells.get(i)))
+        .boxed()
+        .toList();
+  }
+
+  /** The first cell of each column that has a value; empty for a column without any. */
+  private static List<String> firstValues(TableInput table, TableHeader header) throws IOException {
+    List<String> values = new ArrayList<>(Collections.nCopies(header.names().size(), ""));
+    try (TableInput.Rows rows = table.open()) {
+      for (var row = rows.next(); row.isPresent() && values.contains(""); row = rows.next()) {
+        for (int i = 0; i < values.size() && header.isAbove(row.get()); i++) {
+          if (values.get(i).isEmpty() && !isNoVector(row.get().cell(i))) {
+            values.set(i, row.get().cell(i));
+          }
         }
-        only = OptionalInt.of(i);
       }
+    } catch (ImportException e) {
+      // The scan of the types reports the fault, unless a limit ends the import earlier.
     }
-    return only;
+    return values;
   }
 
   private static boolean looksLikeVector(String cell) {
     return cell.isBlank() || cell.strip().matches("(?s)[\\[{(].*|[-+.0-9eE]+[\\s,;]+[-+.0-9eE].*");
-  }
-
-  /** The first numbers of an array, so that a long one is not matched whole. */
-  private static String shortArray(String cell) {
-    int comma = cell.length() > 200 ? cell.lastIndexOf(',', 200) : -1;
-    return comma > 0 ? cell.substring(0, comma) + cell.charAt(cell.length() - 1) : cell;
   }
 }

@@ -2,27 +2,60 @@ package io.vecraft.program.imports;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The row that names the columns.
  *
- * @param number of the row; rows up to it hold no data
+ * @param number of the row; of the first row with data if the table has no header
  * @param names without blanks around them, and in the letter case of the collection's definition
  * @param isKnown whether a name that is looked for is among them
+ * @param isMissing whether the table has no header, so that the names are positions
  */
-record TableHeader(long number, List<String> names, boolean isKnown) {
+record TableHeader(long number, List<String> names, boolean isKnown, boolean isMissing) {
 
   /**
-   * The first row with a name that is looked for, so that a title above it is passed over; without
-   * one, the first row that has more than one value; then the first row.
+   * Finds the header. A row that holds a vector is none, as in the dumps of PostgreSQL.
    *
    * @param rows the first rows of a table, at least one
    */
   static TableHeader find(List<TableInput.Row> rows, ImportOptions options) {
+    TableHeader header = byNames(rows, options);
+    int width = rows.stream().mapToInt(row -> row.cells().size()).max().orElse(0);
+    for (int column = 0; column < width; column++) {
+      if (header.isDataIn(column, rows)) {
+        int needed = column + 1;
+        TableInput.Row first = rows.stream().filter(row -> row.cells().size() >= needed).findFirst().orElseThrow();
+        List<String> names = IntStream.rangeClosed(1, first.cells().size()).mapToObj(n -> "column" + n).toList();
+        return new TableHeader(first.number(), names, true, true);
+      }
+    }
+    return header;
+  }
+
+  /** Whether a column has nothing but vectors, so that this row does not name it. */
+  private boolean isDataIn(int column, List<TableInput.Row> rows) {
+    List<TableInput.Row> filled =
+        rows.stream().filter(row -> !TableColumns.isNoVector(row.cell(column))).toList();
+    return !filled.isEmpty()
+        && filled.stream().allMatch(row -> Vectors.isEncoded(row.cell(column)))
+        && (filled.getFirst().number() <= number || (!isKnown && column < names.size()));
+  }
+
+  /** Whether a row holds data. */
+  boolean isAbove(TableInput.Row row) {
+    return row.number() > number || (isMissing && row.number() == number);
+  }
+
+  /**
+   * The first row with a name that is looked for, so that a title above it is passed over; without
+   * one, the first row that has more than one value; then the first row.
+   */
+  private static TableHeader byNames(List<TableInput.Row> rows, ImportOptions options) {
     for (TableInput.Row row : rows) {
       List<String> names = names(row, options);
       if (FieldNames.isAnyKnown(names, options)) {
-        return new TableHeader(row.number(), names, true);
+        return new TableHeader(row.number(), names, true, false);
       }
     }
     Optional<TableInput.Row> wide =
@@ -31,7 +64,7 @@ record TableHeader(long number, List<String> names, boolean isKnown) {
             .findFirst();
     TableInput.Row row = wide.orElse(rows.getFirst());
     List<String> names = names(row, options);
-    return new TableHeader(row.number(), names, DimensionColumns.find(names).isPresent());
+    return new TableHeader(row.number(), names, DimensionColumns.find(names).isPresent(), false);
   }
 
   private static List<String> names(TableInput.Row row, ImportOptions options) {

@@ -16,6 +16,11 @@ interface TableInput extends Closeable {
    * @param texts which cells the file itself marks as text, so that digits in them are text
    */
   record Row(long number, List<String> cells, Marks texts) {
+    /** The cell of a column; empty beyond the end of the row. */
+    String cell(int column) {
+      return column < cells.size() ? cells.get(column) : "";
+    }
+
     /** Whether nothing but blanks is in it. */
     boolean isBlank() {
       return cells.stream().allMatch(String::isBlank);
@@ -36,6 +41,11 @@ interface TableInput extends Closeable {
     Optional<Row> next() throws IOException;
   }
 
+  /** Opens a table again. */
+  interface Opener {
+    TableInput open() throws IOException;
+  }
+
   /** Starts a pass over all rows. */
   Rows open() throws IOException;
 
@@ -50,6 +60,11 @@ interface TableInput extends Closeable {
 
   /** Whether commas divide the columns, so that one inside a number rather divides thousands. */
   default boolean isCommaSeparated() {
+    return false;
+  }
+
+  /** Whether tabs divide the columns, as in the text format of PostgreSQL. */
+  default boolean isTabSeparated() {
     return false;
   }
 

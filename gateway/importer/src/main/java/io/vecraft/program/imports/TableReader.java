@@ -1,11 +1,10 @@
 package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.index.filter.FieldType;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +16,13 @@ import java.util.function.DoubleConsumer;
  * anything is written.
  */
 final class TableReader implements RecordReader {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int FIRST_ROWS = 100;
 
   private final TableInput table;
   private final ImportOptions options;
-  private final List<String> notices = new ArrayList<>();
-  private final Optional<Layout> layout;
+  private final Layout layout;
+  private final Metadata metadata;
   private final TableInput.Rows rows;
-  private long row;
 
   /**
    * How the rows of this table become records.
@@ -38,29 +35,35 @@ final class TableReader implements RecordReader {
    * @param limit faults after so many records are not reported
    * @param checked takes how much of the table has been checked
    */
-  TableReader(TableInput table, ImportOptions options, long limit, DoubleConsumer checked)
+  static RecordFile scan(TableInput.Opener input, ImportOptions options, long limit, DoubleConsumer checked)
       throws IOException {
-    this.table = table;
-    this.options = options;
-    List<TableInput.Row> first = firstRows(table, limit);
-    notices.addAll(table.notices());
-    if (first.isEmpty()) {
-      layout = Optional.empty();
-    } else {
+    try (TableInput table = input.open()) {
+      List<TableInput.Row> first = firstRows(table, limit);
+      if (first.isEmpty()) {
+        return new RecordFile(Outline.ofMatrix(0), () -> RecordReader.EMPTY);
+      }
+      List<String> notices = new ArrayList<>(table.notices());
       TableHeader header = TableHeader.find(first, options);
       if (header.number() > first.getFirst().number()) {
         notices.add(
-            "The columns are named in %s; what is above is left out."
-                .formatted(table.place(header.number())));
+            (header.isMissing() ? "The rows begin in %s" : "The columns are named in %s").formatted(table.place(header.number()))
+                + "; what is above is left out.");
       }
       TableColumns columns = TableColumns.find(table, header, first, options);
       notices.addAll(columns.notices());
       ColumnTypes types = new ColumnTypes(table, header, columns, options);
       types.scan(limit, checked);
-      notices.addAll(types.notices());
-      layout = Optional.of(new Layout(header, columns, types));
+      Layout layout = new Layout(header, columns, types);
+      return new RecordFile(types.outline(notices), () -> new TableReader(input.open(), options, layout));
     }
-    rows = table.open();
+  }
+
+  private TableReader(TableInput table, ImportOptions options, Layout layout) throws IOException {
+    this.table = table;
+    this.options = options;
+    this.layout = layout;
+    this.metadata = new Metadata(options);
+    this.rows = table.open();
   }
 
   private static List<TableInput.Row> firstRows(TableInput table, long limit) throws IOException {
@@ -83,54 +86,57 @@ final class TableReader implements RecordReader {
   }
 
   @Override
-  public Optional<ImportRecord> read() throws IOException {
-    if (layout.isEmpty()) {
-      return Optional.empty();
-    }
+  public Optional<Row> read() throws IOException {
     Optional<TableInput.Row> next = rows.next();
-    while (next.isPresent()
-        && (next.get().number() <= layout.get().header().number() || next.get().isBlank())) {
+    while (next.isPresent() && (!layout.header().isAbove(next.get()) || next.get().isBlank())) {
       next = rows.next();
     }
-    return next.map(found -> toRecord(found, layout.get()));
+    return next.map(cells -> {
+      Place place = table.place(cells.number());
+      Optional<String> id = cell(cells, layout.types().id());
+      return new Row(place, id, () -> toRecord(cells, place, id));
+    });
   }
 
-  private ImportRecord toRecord(TableInput.Row cells, Layout layout) {
+  private ImportRecord toRecord(TableInput.Row cells, Place place, Optional<String> id) {
     TableColumns columns = layout.columns();
-    Place place = table.place(cells.number());
     String where = table.name() + ": " + place;
+    if (options.skipBadRows() && !(options.skipEmpty() && columns.isEmpty(cells, options.shape()))) {
+      layout.types().check(cells);
+    }
     Optional<float[]> vector =
         columns.dimensions().isPresent()
             ? dimensions(cells, columns.dimensions().get(), layout, where)
-            : cell(cells, columns.vector()).map(text -> Vectors.parse(text, where));
+            : cell(cells, columns.vector()).filter(text -> !TableColumns.isNoVector(text)).map(text -> Vectors.parse(text, where));
     Optional<String> text = vector.isPresent() ? Optional.empty() : cell(cells, columns.text());
-    Optional<String> id = cell(cells, layout.types().id());
-    String number = options.idPrefix() + row;
-    row++;
     TargetShape shape = options.shape();
     if (vector.isEmpty()
         && text.isEmpty()
         && columns.isEmpty(cells, shape)
         && !shape.takes(List.of(), options.skipEmpty())) {
-      throw new EmptyRecordException(place, where + " has " + columns.missing());
+      throw new EmptyRecordException(where + " has " + columns.missing());
     }
-    ObjectNode metadata = JSON.createObjectNode();
+    ObjectNode fields = JsonNodeFactory.instance.objectNode();
     for (int column = 0; column < columns.names().size(); column++) {
       String name = columns.names().get(column);
       if (!name.isEmpty() && column < cells.cells().size()) {
         Optional<JsonNode> value = layout.types().value(cells, column);
-        value.ifPresent(json -> metadata.set(name, json));
+        value.ifPresent(json -> fields.set(name, json));
       }
     }
-    Optional<String> named = shape.takeVectors(metadata, where);
+    Optional<String> named = shape.takeVectors(fields, where);
+    List<String> warnings = metadata.unpack(fields, where);
+    metadata.clean(fields, where);
     return new ImportRecord(
         place,
-        id.orElse(number),
+        id.orElse(""),
         id.isEmpty(),
         vector,
-        shape.sent(text, metadata),
-        metadata.toString().getBytes(StandardCharsets.UTF_8),
-        named);
+        shape.sent(text, fields),
+        Metadata.bytes(fields),
+        named,
+        Optional.empty(),
+        warnings);
   }
 
   private static Optional<String> cell(TableInput.Row row, java.util.OptionalInt column) {
@@ -162,16 +168,6 @@ final class TableReader implements RecordReader {
               .formatted(where, layout.header().names().get(missing)));
     }
     return present == 0 ? Optional.empty() : Optional.of(Vectors.checked(vector, where));
-  }
-
-  @Override
-  public double fraction() {
-    return table.fraction();
-  }
-
-  @Override
-  public List<String> notices() {
-    return notices;
   }
 
   @Override

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,14 +16,15 @@ import java.util.stream.Stream;
  * What the collection of an import takes, as far as that decides how a file is read.
  *
  * @param hasVector whether records may have a default vector
+ * @param embeds whether it has an embedding
  * @param indexesOnly whether texts are searched by their words and not embedded
  * @param textFields the outermost keys of its text fields
  * @param vectors the names of its named vectors
  */
 public record TargetShape(
-    boolean hasVector, boolean indexesOnly, Set<String> textFields, Set<String> vectors) {
+    boolean hasVector, boolean embeds, boolean indexesOnly, Set<String> textFields, Set<String> vectors) {
   /** A collection in which each record has a vector, or a text to make one of. */
-  public static final TargetShape PLAIN = new TargetShape(true, false, Set.of(), Set.of());
+  public static final TargetShape PLAIN = new TargetShape(true, true, false, Set.of(), Set.of());
 
   /** The field of a record with its named vectors; with a dot and a name, one of them. */
   static final String VECTORS = "vectors";
@@ -46,11 +46,11 @@ public record TargetShape(
             .collect(Collectors.toSet());
     Set<String> vectors = names(definition.path(VECTORS));
     boolean withoutVectors = !hasVector || !texts.isEmpty() || (open && !vectors.isEmpty());
-    return new TargetShape(hasVector, !embeds && withoutVectors, texts, vectors);
+    return new TargetShape(hasVector, embeds, !embeds && withoutVectors, texts, vectors);
   }
 
   private static Set<String> names(JsonNode object) {
-    return object.properties().stream().map(Map.Entry::getKey).collect(Collectors.toSet());
+    return Set.copyOf(FieldNames.of(object));
   }
 
   /** The text field or named vector that a field stands for in another letter case, or itself. */

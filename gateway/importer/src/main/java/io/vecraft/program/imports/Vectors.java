@@ -1,23 +1,73 @@
 package io.vecraft.program.imports;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Base64;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** What all readers ask of vectors. */
-final class Vectors {
+public final class Vectors {
   /** Most dimensions that a file may claim; far above what a server takes. */
   static final int DIMENSION_MAX = 1 << 20;
 
   private static final Set<String> BRACKETS = Set.of("[]", "()", "{}");
   private static final byte[] NO_METADATA = {'{', '}'};
 
+  private static final Pattern ARRAY =
+      Pattern.compile("\\s*[\\[{(]\\s*[-+.0-9eE]+(\\s*[,;\\s]\\s*[-+.0-9eE]+)+\\s*[\\])}]\\s*");
+  private static final Pattern BASE64 = Pattern.compile("(?=[0-9eE+]*+[^0-9eE+])[A-Za-z0-9+/]{10,}+={0,2}");
+
   private Vectors() {}
+
+  /** Whether a text is two or more numbers in brackets. Of a long one only the start is checked. */
+  static boolean isArrayText(String text) {
+    int cut = text.length() > 200 ? text.lastIndexOf(',', 200) : -1;
+    cut = cut < 0 && text.length() > 200 ? text.lastIndexOf(' ', 200) : cut;
+    return ARRAY.matcher(cut > 0 ? text.substring(0, cut) + text.charAt(text.length() - 1) : text).matches();
+  }
+
+  /** Whether a text is a vector, as numbers in brackets or as base64. */
+  static boolean isEncoded(String text) {
+    return isArrayText(text) || decoded(text).isPresent();
+  }
+
+  /** Whether a text under a name of vectors is more than the name of a model. */
+  static boolean mayBeEncoded(String text) {
+    return text.length() > 60 || isEncoded(text) || text.matches("(?s)\\s*[\\[{(]?\\s*-?[0-9.]+[\\s,;].*");
+  }
+
+  /**
+   * The little-endian 32-bit floats of a text in base64. Empty for other texts, and for bytes that
+   * give huge or mostly tiny numbers: those are words, or floats of another width.
+   */
+  public static Optional<float[]> decoded(String text) {
+    if (text.length() % 4 != 0 || !BASE64.matcher(text).matches()) {
+      return Optional.empty();
+    }
+    byte[] bytes = Base64.getDecoder().decode(text);
+    float[] vector = new float[bytes.length / Float.BYTES];
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
+    int tiny = 0;
+    for (float number : vector) {
+      if (!(Math.abs(number) < 1e5f)) {
+        return Optional.empty();
+      }
+      tiny += number != 0 && Math.abs(number) < 1e-6f ? 1 : 0;
+    }
+    return bytes.length % Float.BYTES == 0 && 2 * tiny < vector.length ? Optional.of(vector) : Optional.empty();
+  }
 
   static byte[] noMetadata() {
     return NO_METADATA.clone();
   }
 
-  /** Refuses a vector with a number that is not finite; {@code where} names its line or row. */
+  /** Refuses an empty vector and a number that is not finite; {@code where} names the row. */
   static float[] checked(float[] vector, String where) {
+    if (vector.length == 0) {
+      throw new ImportException(where + ": the vector is empty");
+    }
     for (int i = 0; i < vector.length; i++) {
       if (!Float.isFinite(vector[i])) {
         throw new ImportException(
@@ -28,11 +78,15 @@ final class Vectors {
   }
 
   /**
-   * Reads text such as {@code [0.1, 0.2]} or {@code 0.1 0.2}. The numbers are divided by commas, by
+   * Reads text such as {@code [0.1, 0.2]} or {@code 0.1 0.2}, or base64. The numbers are divided by commas, by
    * semicolons or by blanks alone, never by two of them; between semicolons a number may have a
    * decimal comma.
    */
   static float[] parse(String text, String where) {
+    Optional<float[]> decoded = decoded(text.strip());
+    if (decoded.isPresent()) {
+      return decoded.get();
+    }
     String inner = unwrapped(text);
     if (inner.isEmpty()) {
       throw new ImportException(where + ": the vector is empty");

@@ -30,7 +30,7 @@ final class XlsxInput implements TableInput {
   private final ReadableWorkbook workbook;
   private final Sheet sheet;
   private final List<String> notices = new ArrayList<>();
-  private final long rowsMax;
+  private long rowsMax = -1;
   private volatile long row;
 
   XlsxInput(Path file, ImportOptions options) throws IOException {
@@ -50,7 +50,6 @@ final class XlsxInput implements TableInput {
             "Sheet %s is read, the other %d are not."
                 .formatted(sheet.getName(), sheets.size() - 1));
       }
-      rowsMax = count();
     } catch (IOException | RuntimeException e) {
       workbook.close();
       throw e;
@@ -100,9 +99,11 @@ final class XlsxInput implements TableInput {
         .orElseThrow(() -> new ImportException(file + " has no visible sheet"));
   }
 
-  private long count() throws IOException {
+  private long count() {
     try (Stream<org.dhatim.fastexcel.reader.Row> rows = sheet.openStream()) {
       return rows.count();
+    } catch (IOException e) {
+      throw ImportException.unreadable(file, "", e);
     }
   }
 
@@ -151,6 +152,7 @@ final class XlsxInput implements TableInput {
 
   @Override
   public double fraction() {
+    rowsMax = rowsMax < 0 ? count() : rowsMax;
     return rowsMax == 0 ? 1 : Math.min(1, (double) row / rowsMax);
   }
 

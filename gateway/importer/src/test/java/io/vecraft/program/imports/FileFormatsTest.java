@@ -308,7 +308,7 @@ class FileFormatsTest {
     Path file = write(name, "\u0001\u0002 something");
     assertThatThrownBy(() -> ImportFormat.of(file))
         .isInstanceOf(ImportException.class)
-        .hasMessageContaining(advice);
+        .hasMessageContaining(advice.replace("'a.", "'" + directory + "/a."));
   }
 
   @Test
@@ -321,8 +321,8 @@ class FileFormatsTest {
         .isEqualTo(ImportFormat.NPY);
     assertThatThrownBy(() -> ImportFormat.of(write("a.bin", "\0\0\0\0\0\0")))
         .hasMessageContaining("cannot detect the format");
-    assertThatThrownBy(
-            () -> RecordSources.open(directory, ImportFormat.CSV, ImportOptions.defaults()))
-        .hasMessageContaining("is a folder");
+    Path empty = Files.createDirectory(directory.resolve("empty"));
+    assertThatThrownBy(() -> Imported.read(empty))
+        .hasMessageContaining("is a folder without files");
   }
 }

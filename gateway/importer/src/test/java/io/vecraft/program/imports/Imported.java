@@ -2,6 +2,7 @@ package io.vecraft.program.imports;
 
 import io.vecraft.index.filter.FieldType;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,15 +10,26 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What was read of a file. */
 record Imported(List<ImportRecord> records, List<String> notices) {
 
+  static Survey survey(Path file, ImportOptions options) {
+    try {
+      InputFiles input = InputFiles.find(List.of(file), Optional.empty());
+      return new Survey(input, options, true, Long.MAX_VALUE, _ -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   static Imported read(Path file, ImportOptions options) {
+    Survey survey = survey(file, options);
     List<ImportRecord> records = new ArrayList<>();
-    try (RecordSource source = RecordSources.open(file, ImportFormat.of(file), options)) {
+    try (RecordSource source = survey.open(_ -> {})) {
       source.forEachRemaining(records::add);
-      return new Imported(records, source.notices());
+      return new Imported(records, survey.notices());
     }
   }
 

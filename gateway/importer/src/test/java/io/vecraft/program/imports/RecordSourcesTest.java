@@ -10,9 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,12 +28,7 @@ class RecordSourcesTest {
   }
 
   private static List<ImportRecord> read(Path file) {
-    List<ImportRecord> records = new ArrayList<>();
-    try (RecordSource source =
-        RecordSources.open(file, ImportFormat.of(file), ImportOptions.defaults())) {
-      source.forEachRemaining(records::add);
-    }
-    return records;
+    return Imported.read(file).records();
   }
 
   private static String metadata(ImportRecord record) {
@@ -63,9 +56,8 @@ class RecordSourcesTest {
     assertThat(records.get(4_999).id()).isEqualTo("4999");
     assertThat(records.get(4_999).vector().orElseThrow()[99]).isEqualTo(4_999 + 99 / 16f);
     assertThat(metadata(records.getFirst())).isEqualTo("{}");
-    try (RecordSource source =
-        RecordSources.open(file, ImportFormat.FVECS, ImportOptions.defaults())) {
-      assertThat(source.totalHint()).isEqualTo(OptionalLong.of(5_000));
+    try (RecordSource source = Imported.survey(file, ImportOptions.defaults()).open(_ -> {})) {
+      assertThat(source.total()).isEqualTo(5_000);
     }
     assertThat(read(write("empty.fvecs", new byte[0]))).isEmpty();
   }

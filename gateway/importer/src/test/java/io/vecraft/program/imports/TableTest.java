@@ -114,7 +114,7 @@ class TableTest {
     Path file = csv("text,when\none,2024-03-01\n\ntwo,01/02/2024\n");
     Map<String, FieldType> types = Map.of("when", FieldType.DATETIME);
     assertThatThrownBy(() ->
-            RecordSources.open(file, ImportFormat.CSV, ImportOptions.defaults().withTypes(types)))
+            Imported.survey(file, ImportOptions.defaults().withTypes(types)))
         .hasMessageContaining("a.csv: line 4: when is '01/02/2024'")
         .hasMessageContaining("2024-03-01T10:00:00Z")
         .hasMessageContaining("--date-format");

@@ -3,7 +3,6 @@ package io.vecraft.program.cli.output;
 import io.vecraft.program.imports.engine.ImportDisplay;
 import java.io.PrintWriter;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 
 /** Shows the work of an import on standard error. */
 public record ImportConsole(PrintWriter err) implements ImportDisplay {
@@ -12,11 +11,6 @@ public record ImportConsole(PrintWriter err) implements ImportDisplay {
   @Override
   public Counter count(String what, long total) {
     return Progress.onStandardError(what, OptionalLong.of(total));
-  }
-
-  @Override
-  public Counter estimate(String what, Supplier<OptionalLong> total) {
-    return Progress.estimated(what, total);
   }
 
   @Override

@@ -5,7 +5,6 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 
 /**
  * Shows on standard error how far long work has come: a bar that redraws itself on a terminal, a
@@ -19,8 +18,7 @@ public final class Progress implements ImportDisplay.Counter {
   private final PrintStream err;
   private final boolean terminal;
   private final String what;
-  private final Supplier<OptionalLong> totals;
-  private final boolean estimated;
+  private final OptionalLong total;
   private final long began = System.nanoTime();
   // Guarded by this.
   private long done;
@@ -30,32 +28,20 @@ public final class Progress implements ImportDisplay.Counter {
 
   /**
    * @param what the plural of what is counted
-   * @param totals how many there are, as far as that is known at the moment
-   * @param estimated whether the total is not worth showing
+   * @param total how many there are, if that is known
    */
-  Progress(
-      PrintStream err,
-      boolean terminal,
-      String what,
-      Supplier<OptionalLong> totals,
-      boolean estimated) {
+  Progress(PrintStream err, boolean terminal, String what, OptionalLong total) {
     this.err = err;
     this.terminal = terminal;
     this.what = what;
-    this.totals = totals;
-    this.estimated = estimated;
+    this.total = total;
     this.printed = began;
   }
 
   /** Progress on this process's standard error; the launcher tells whether it is a terminal. */
   public static Progress onStandardError(String what, OptionalLong total) {
     return new Progress(
-        System.err, Boolean.getBoolean("vecraft.terminal"), what, () -> total, false);
-  }
-
-  /** The same where the total is an estimate that gets better. */
-  static Progress estimated(String what, Supplier<OptionalLong> totals) {
-    return new Progress(System.err, Boolean.getBoolean("vecraft.terminal"), what, totals, true);
+        System.err, Boolean.getBoolean("vecraft.terminal"), what, total);
   }
 
   /** Counts work that was done before this run, so that the rate is not flattered by it. */
@@ -91,7 +77,6 @@ public final class Progress implements ImportDisplay.Counter {
     drawn = true;
     double rate = done / Math.max(1e-9, (now - began) / 1e9);
     long all = done + skipped;
-    OptionalLong total = totals.get();
     String text;
     if (total.isPresent() && total.getAsLong() > 0) {
       double part = Math.min(1.0, (double) all / total.getAsLong());
@@ -105,11 +90,11 @@ public final class Progress implements ImportDisplay.Counter {
       text =
           String.format(
               Locale.ROOT,
-              "%s%3.0f%%  %,d%s %s  %,.0f/s%s",
+              "%s%3.0f%%  %,d of %,d %s  %,.0f/s%s",
               bar,
               part * 100,
               all,
-              estimated ? "" : String.format(Locale.ROOT, " of %,d", total.getAsLong()),
+              total.getAsLong(),
               what,
               rate,
               left);

@@ -14,7 +14,7 @@ class ProgressTest {
   void nothingIsPrintedForShortWork() {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream err = new PrintStream(printed, true, StandardCharsets.UTF_8);
-    try (Progress progress = new Progress(err, true, "records", () -> OptionalLong.of(10), false)) {
+    try (Progress progress = new Progress(err, true, "records", OptionalLong.of(10))) {
       progress.add(10);
     }
     assertThat(printed.toString(StandardCharsets.UTF_8)).isEmpty();
@@ -24,7 +24,7 @@ class ProgressTest {
   void theCheckOfATableIsShownInMegabytes() throws Exception {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream err = new PrintStream(printed, true, StandardCharsets.UTF_8);
-    Progress progress = new Progress(err, true, "MB checked", () -> OptionalLong.of(200), false);
+    Progress progress = new Progress(err, true, "MB checked", OptionalLong.of(200));
     try (ReadProgress checked = new ReadProgress(200_000_000, progress)) {
       // A terminal's bar is drawn again when the last one has been seen for a while.
       while (printed.size() == 0) {
@@ -40,7 +40,7 @@ class ProgressTest {
   void noTimeIsPromisedBeforeTheFirstPartIsDone() {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream err = new PrintStream(printed, true, StandardCharsets.UTF_8);
-    try (Progress progress = new Progress(err, true, "records", () -> OptionalLong.of(9), false)) {
+    try (Progress progress = new Progress(err, true, "records", OptionalLong.of(9))) {
       while (printed.size() == 0) {
         progress.add(0);
       }

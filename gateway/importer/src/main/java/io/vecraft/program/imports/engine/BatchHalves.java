@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** Cuts a batch in two, without changing a byte of its records. */
+/** Cuts a batch in two, or a record out of it, without changing a byte of its records. */
 final class BatchHalves {
   private static final int MAX = Integer.MAX_VALUE;
   private static final JsonFactory JSON =
@@ -30,28 +32,44 @@ final class BatchHalves {
     int count = records(batch.body()).size();
     return count < 2
         ? List.of()
-        : List.of(part(batch, "a", 0, count / 2), part(batch, "b", count / 2, count));
+        : List.of(part(batch, "a", i -> i < count / 2), part(batch, "b", i -> i >= count / 2));
   }
 
-  private static Batch part(Batch whole, String name, int from, int to) {
+  /** Empty if that is its only record. A refused request has not used up its id. */
+  static List<Batch> without(Batch batch, int record) {
+    return batch.ids().size() < 2 ? List.of() : List.of(part(batch, "", i -> i != record));
+  }
+
+  private static Batch part(Batch whole, String name, IntPredicate kept) {
+    List<Span> records = records(whole.body());
     return new Batch(
         whole.requestId() + name,
-        body(whole.body(), from, to),
-        whole.withNumbers().map(numbers -> () -> body(numbers.get(), from, to)),
-        to - from,
+        body(whole.body(), records, kept),
+        whole.withNumbers().map(numbers -> () -> body(numbers.get(), kept)),
+        select(records, kept).size(),
         whole.end(),
-        whole.ids().isEmpty() ? List.of() : whole.ids().subList(from, to),
-        whole.places().isEmpty() ? List.of() : whole.places().subList(from, to));
+        select(whole.ids(), kept),
+        select(whole.places(), kept));
   }
 
-  private static byte[] body(byte[] whole, int from, int to) {
-    List<Span> records = records(whole);
-    int start = records.get(from).from;
-    int end = records.getLast().to;
-    var body = new ByteArrayOutputStream();
+  private static <T> List<T> select(List<T> all, IntPredicate kept) {
+    return IntStream.range(0, all.size()).filter(kept).mapToObj(all::get).toList();
+  }
+
+  private static byte[] body(byte[] whole, IntPredicate kept) {
+    return body(whole, records(whole), kept);
+  }
+
+  private static byte[] body(byte[] whole, List<Span> records, IntPredicate kept) {
+    var body = new ByteArrayOutputStream(whole.length);
     body.write(whole, 0, records.getFirst().from);
-    body.write(whole, start, records.get(to - 1).to - start);
-    body.write(whole, end, whole.length - end);
+    for (Span record : select(records, kept)) {
+      if (body.size() > records.getFirst().from) {
+        body.write(',');
+      }
+      body.write(whole, record.from, record.to - record.from);
+    }
+    body.write(whole, records.getLast().to, whole.length - records.getLast().to);
     return body.toByteArray();
   }
 

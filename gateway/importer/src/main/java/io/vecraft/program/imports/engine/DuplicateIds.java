@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +30,7 @@ final class DuplicateIds implements AutoCloseable {
 
   private final int bucketEntries;
   private final ByteBuffer[] buckets = new ByteBuffer[BUCKETS];
-  private final MessageDigest sha;
+  private final MessageDigest sha = ImportState.sha256();
   private Path directory = Path.of("");
 
   /**
@@ -56,11 +55,6 @@ final class DuplicateIds implements AutoCloseable {
    */
   DuplicateIds(int bucketEntries) {
     this.bucketEntries = bucketEntries;
-    try {
-      sha = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   /** Takes the next id of the file; places increase. */

@@ -10,6 +10,7 @@ import io.vecraft.program.imports.ImportException;
 import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.Place;
 import io.vecraft.program.imports.RecordSource;
+import io.vecraft.program.imports.Survey;
 import io.vecraft.program.imports.TargetShape;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Writes the records of a file into a collection, which it creates or extends first.
+ * Writes the records of some files into a collection, which it creates or extends first.
  *
  * <p>A run that was interrupted resumes where it stopped when the same import is started again;
  * what had been sent but not acknowledged is sent with the same request ids, so that it is written
@@ -34,15 +35,21 @@ public final class FileImport {
   private final ImportTarget target;
   private final Settings settings;
   private final ImportDisplay display;
-  private TargetShape shape = TargetShape.PLAIN;
+  private final Rejections rejected;
+
+  /** What the user has said about records that get the same id. */
+  public enum Duplicates {
+    /** The last record of an id stays, but a row number replaces no other record. */
+    UNSTATED,
+    LAST,
+    REFUSE
+  }
 
   /**
    * How records are written.
    *
    * @param batch records of one request
    * @param concurrency requests at the same time
-   * @param refuseDuplicates whether a file with a repeated id is refused; otherwise the last record
-   *     of an id stays
    * @param restart whether an interrupted import starts over
    * @param awaitIndex whether it returns only once the vectors are in the index
    * @param embedTexts whether texts are embedded although the file has vectors
@@ -50,7 +57,7 @@ public final class FileImport {
   public record Settings(
       int batch,
       int concurrency,
-      boolean refuseDuplicates,
+      Duplicates duplicates,
       boolean restart,
       boolean awaitIndex,
       boolean embedTexts) {}
@@ -62,6 +69,7 @@ public final class FileImport {
    * @param inCollection records that the collection has afterwards
    * @param duplicates records that a later one with the same id has replaced
    * @param skipped records without a vector or a text
+   * @param rejected bad rows
    * @param first the first record of the file
    */
   public record Result(
@@ -69,10 +77,15 @@ public final class FileImport {
       long inCollection,
       Findings duplicates,
       Findings skipped,
+      Rejections rejected,
       Optional<ImportRecord> first) {}
 
   /** How many records of a kind the file has, and the places of the first ones. */
   public record Findings(long count, List<String> places) {
+    static Findings of(RecordSource.Skipped skipped) {
+      return new Findings(skipped.count(), skipped.first().stream().map(Place::toString).toList());
+    }
+
     /** {@code 5 (line 3, line 8, line 9, ...)}. */
     @Override
     public String toString() {
@@ -93,6 +106,7 @@ public final class FileImport {
     this.target = new ImportTarget(api, collection);
     this.settings = settings;
     this.display = display;
+    this.rejected = new Rejections(display);
   }
 
   /**
@@ -103,60 +117,63 @@ public final class FileImport {
    */
   public Result run(WantedCollection wanted, Optional<ObjectNode> exported)
       throws IOException, InterruptedException {
-    shape =
-        target
-            .description()
-            .map(description -> TargetShape.of(description, false))
-            .orElseGet(() ->
-                TargetShape.of(wanted.definition(exported, Optional.empty()), exported.isEmpty()));
+    boolean exists = target.description().isPresent();
+    if (exists && api.tenant().isPresent() && !target.hasTenancy()) {
+      throw new UsageException(
+          "--tenant: collection %s was created without tenancy".formatted(target.name()));
+    }
+    SchemaAdditions additions = new SchemaAdditions(exists ? wanted.additions(target) : Map.of());
     Optional<ImportState> known = Optional.empty();
-    if (target.description().isPresent()) {
-      if (api.tenant().isPresent() && !target.hasTenancy()) {
-        throw new UsageException(
-            "--tenant: collection %s was created without tenancy".formatted(target.name()));
-      }
-      // What was read with other types is read and sent again.
-      boolean fromStart = settings.restart() || extendSchema(wanted);
+    if (exists) {
+      additions.requireStored(target);
       exported.ifPresent(this::warnOfOtherMetric);
-      known = Optional.of(state(target::types, fromStart, exported));
+      // What was read with other types is read and sent again.
+      boolean fromStart = settings.restart() || !additions.isEmpty();
+      known = Optional.of(state(() -> additions.typesIn(target), fromStart, exported));
     }
+    JsonNode planned =
+        target.description().orElseGet(() -> wanted.definition(exported, Optional.empty()));
     Map<String, FieldType> types =
-        known
-            .map(ImportState::types)
-            .orElseGet(() ->
-                ImportTarget.declared(
-                    wanted.definition(exported, Optional.empty()).path("schema")));
-    if (settings.refuseDuplicates()) {
-      refuseDuplicates(types);
+        known.map(ImportState::types).orElseGet(() -> ImportTarget.declared(planned.path("schema")));
+    Survey survey = file.survey(types, target, TargetShape.of(planned, !exists && exported.isEmpty()), display);
+    boolean resumes = known.filter(state -> state.acknowledged() > 0).isPresent();
+    if (!resumes && settings.duplicates() != Duplicates.LAST) {
+      checkRowNumbers(survey, exported);
     }
-    try (RecordSource source = open(types)) {
-      source.notices().forEach(display::note);
-      if (source.first().isEmpty() && exported.isEmpty()) {
+    if (settings.duplicates() == Duplicates.REFUSE) {
+      refuseDuplicates(survey);
+    }
+    extendSchema(additions, survey);
+    try (RecordSource source = survey.open(rejected)) {
+      if (source.first().isEmpty() && (exported.isEmpty() || rejected.count() > 0)) {
         throw new UsageException(
             file.path()
                 + (source.skipped().count() > 0
                     ? " holds no records with a vector or a text"
                     : " holds no records"));
       }
-      ObjectNode definition = wanted.definition(exported, source.first());
-      if (settings.embedTexts()
-          && !target.description().orElse(definition).hasNonNull("embedding")) {
+      JsonNode definition = exists ? planned : wanted.definition(exported, survey.typical().or(source::first));
+      if (settings.embedTexts() && !definition.hasNonNull("embedding")) {
         throw new UsageException(
             "--embed-texts: collection %s has no embedding; name a new --collection and its --embedding"
                 .formatted(target.name()));
       }
-      if (target.description().isEmpty()) {
-        create(definition, exported.isEmpty());
+      if (!exists) {
+        create((ObjectNode) definition, exported.isEmpty());
       }
-      return write(
-          source,
-          known.isPresent() ? known.get() : state(() -> types, settings.restart(), exported),
-          exported);
+      ImportState state = known.isPresent() ? known.get() : state(() -> types, settings.restart(), exported);
+      return write(source, state, newRun(survey, exported));
     }
   }
 
-  private RecordSource open(Map<String, FieldType> types) {
-    return file.open(types, target.embeds(), shape, display);
+  private void checkRowNumbers(Survey survey, Optional<ObjectNode> exported) throws IOException {
+    var numbers = new RowNumbers(api, file, survey, display);
+    numbers.requireApartFromIds();
+    numbers.requireApartFromStored(
+        target,
+        embedsTexts(exported)
+            ? record -> OtherModel.embedded(record, file.options().textField())
+            : record -> record);
   }
 
   /** The export of a tenant may become a collection of its own, and the reverse. */
@@ -198,24 +215,17 @@ public final class FileImport {
     }
   }
 
-  /**
-   * Refuses options that the collection contradicts, and adds the fields that its schema lacks;
-   * returns whether there were any.
-   */
-  private boolean extendSchema(WantedCollection wanted) {
-    SchemaAdditions additions = new SchemaAdditions(wanted.additions(target));
+  private void extendSchema(SchemaAdditions additions, Survey survey) {
     if (additions.isEmpty()) {
-      return false;
+      return;
     }
-    additions.requireStored(target);
-    Map<String, FieldType> types = target.types();
-    types.putAll(additions.types());
-    try (RecordSource source = open(types)) {
-      additions.requireRecords(file.path(), source, display);
+    if (!file.options().skipBadRows()) {
+      try (RecordSource source = survey.open(_ -> {})) {
+        additions.requireRecords(file.path(), source, display);
+      }
     }
     target.extend(additions.fields());
     display.note("Added to the schema of %s: %s".formatted(target.name(), additions));
-    return true;
   }
 
   private void warnOfOtherMetric(ObjectNode exported) {
@@ -229,11 +239,8 @@ public final class FileImport {
     }
   }
 
-  /** Whether texts take the place of the file's vectors; the collection exists. */
   private boolean embedsTexts(Optional<ObjectNode> exported) {
-    JsonNode described = target.description().orElseThrow();
-    return settings.embedTexts()
-        || exported.filter(old -> OtherModel.outdates(old, described)).isPresent();
+    return OtherModel.embedsTexts(settings.embedTexts(), exported, target);
   }
 
   private ImportState state(
@@ -248,21 +255,21 @@ public final class FileImport {
             + target.id()
             + target.tenant().map(t -> "/" + t).orElse("")
             + (embedsTexts(exported) ? " embedded" : ""),
-        file.path(),
+        file.input().paths(),
         settings.batch(),
         file.options(),
         types,
         fromStart);
   }
 
-  private void refuseDuplicates(Map<String, FieldType> types) {
-    try (RecordSource source = open(types);
+  private void refuseDuplicates(Survey survey) {
+    try (RecordSource source = survey.open(_ -> {});
         DuplicateIds ids = new DuplicateIds();
-        ReadProgress checked = ReadProgress.of(file.path(), display)) {
+        ImportDisplay.Counter checked = display.count("ids checked", source.total())) {
       while (source.hasNext()) {
-        checked.accept(source.fractionRead());
+        checked.add(1);
         ImportRecord record = source.next();
-        ids.add(record.id(), record.place().number());
+        ids.add(record.id(), record.place().key());
       }
       Findings found = duplicates(source, ids.report());
       if (found.count() > 0) {
@@ -272,37 +279,25 @@ public final class FileImport {
   }
 
   private static Findings duplicates(RecordSource source, DuplicateIds.Report report) {
-    String unit = source.first().map(first -> first.place().unit()).orElse("record");
     return new Findings(
         report.count(),
         report.first().stream()
-            .map(r -> "%s %d repeats %s %d".formatted(unit, r.place(), unit, r.earlier()))
+            .map(r -> source.place(r.place()) + " repeats " + source.place(r.earlier()))
             .toList());
   }
 
-  /** Row numbers are the same in all files, so that one import may replace what another stored. */
   private void noteRowNumbers(RecordSource source) {
-    if (!file.options().idPrefix().isEmpty()
-        || source.first().filter(ImportRecord::isNumbered).isEmpty()) {
-      return;
-    }
-    if (target.description().filter(d -> d.path("records").asLong() > 0).isPresent()) {
-      display.note(
-          ("The file has no ids: its records replace those of %s with the same row numbers."
-                  + " To keep both use --id-prefix TEXT.")
-              .formatted(target.name()));
-    } else if (source.first().get().metadataJson().length > "{}".length()) {
-      display.note("The ids are row numbers. For ids of the file use --id-field FIELD.");
-    }
+    source
+        .first()
+        .filter(first -> first.isNumbered() && !first.metadata().isEmpty())
+        .filter(_ -> file.options().idPrefix().isEmpty())
+        .ifPresent(first ->
+            display.note(
+                "The ids are row numbers. For ids of the file use --id-field %s."
+                    .formatted(RowNumbers.idField(List.of(first)))));
   }
 
-  private Result write(RecordSource source, ImportState state, Optional<ObjectNode> exported)
-      throws IOException, InterruptedException {
-    if (state.acknowledged() > 0) {
-      display.note("Resuming at record %,d.".formatted(state.acknowledged() + 1));
-    } else {
-      noteRowNumbers(source);
-    }
+  private ImportRun newRun(Survey survey, Optional<ObjectNode> exported) {
     var run =
         new ImportRun(
             api, display, target.name(), settings.batch(), settings.concurrency(), file.limit());
@@ -318,8 +313,7 @@ public final class FileImport {
             "The texts are embedded: %s has another embedding than the exported collection."
                 .formatted(target.name()));
       }
-      run.prepareWith(
-          (record, warnings) -> OtherModel.embedded(record, file.options().textField(), warnings));
+      run.prepareWith(record -> OtherModel.embedded(record, file.options().textField()));
     } else if (target.embeds()
         && exported.filter(old -> !old.hasNonNull("embedding")).isPresent()) {
       display.note(
@@ -330,10 +324,30 @@ public final class FileImport {
         .description()
         .flatMap(DefaultExpiry::of)
         .map(expiry -> new UntimedRecords(expiry, exported, display))
-        .ifPresent(untimed -> run.prepareWith((record, _) -> untimed.apply(record)));
+        .ifPresent(run::prepareWith);
+    int dimension = target.description().orElseThrow().path("dimension").asInt();
+    // With another dimension the server would refuse all records, one request for each.
+    boolean fits = embedsTexts(exported) || survey.typical().filter(r -> r.dimension() != dimension).isEmpty();
+    if (file.options().skipBadRows() && fits) {
+      run.skipRefused(rejected);
+    }
+    return run;
+  }
+
+  private Result write(RecordSource source, ImportState state, ImportRun run)
+      throws IOException, InterruptedException {
+    if (state.acknowledged() > 0) {
+      display.note("Resuming at record %,d.".formatted(state.acknowledged() + 1));
+    } else {
+      noteRowNumbers(source);
+    }
     long records;
     try {
       records = run.run(source, state);
+      if (run.stored() == 0 && rejected.count() > 0) {
+        state.finish();
+        throw new ImportException(file.path() + ": all rows were left out");
+      }
     } catch (ApiException e) {
       boolean refused =
           e.status() >= 400
@@ -354,12 +368,12 @@ public final class FileImport {
     if (settings.awaitIndex()) {
       target.awaitIndex(display);
     }
-    RecordSource.Skipped skipped = source.skipped();
     return new Result(
         records,
         visible,
         duplicates(source, run.duplicates()),
-        new Findings(skipped.count(), skipped.first().stream().map(Place::toString).toList()),
+        Findings.of(source.skipped()),
+        rejected,
         source.first());
   }
 
@@ -376,7 +390,8 @@ public final class FileImport {
         target.name(),
         stored,
         refused
-            ? "Correct the file and give the same command again."
+            ? "Correct the file and give the same command again"
+                + (file.options().skipBadRows() ? "." : ", or add --skip-bad-rows.")
             : "Give the same command again to resume.");
   }
 }

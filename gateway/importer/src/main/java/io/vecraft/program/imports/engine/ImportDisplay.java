@@ -1,8 +1,5 @@
 package io.vecraft.program.imports.engine;
 
-import java.util.OptionalLong;
-import java.util.function.Supplier;
-
 /** How an import shows its work to the user. The engine prints nothing itself. */
 public interface ImportDisplay {
   /** The progress of one long step. It is called by many threads. */
@@ -23,9 +20,6 @@ public interface ImportDisplay {
    * @param what the plural of what is counted
    */
   Counter count(String what, long total);
-
-  /** Begins a step whose total is an estimate that improves. */
-  Counter estimate(String what, Supplier<OptionalLong> total);
 
   /** Shows one line about the work. */
   void note(String line);

@@ -1,51 +1,44 @@
 package io.vecraft.program.imports.engine;
 
 import io.vecraft.index.filter.FieldType;
-import io.vecraft.program.imports.ImportFormat;
 import io.vecraft.program.imports.ImportOptions;
-import io.vecraft.program.imports.RecordSource;
-import io.vecraft.program.imports.RecordSources;
+import io.vecraft.program.imports.InputFiles;
+import io.vecraft.program.imports.Survey;
 import io.vecraft.program.imports.TargetShape;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 
 /**
- * A file and how it is read. An import reads it several times.
+ * The files of an import and how they are read.
  *
- * @param format empty to find it by the content and the name
  * @param options without types; equal options have equal texts
  * @param limit only so many records from the start are read
  */
-public record ImportFile(
-    Path path, Optional<ImportFormat> format, ImportOptions options, long limit) {
-  /**
-   * Opens it; the caller closes the source.
-   *
-   * @param types declared types of metadata fields
-   * @param embeds whether the collection can make vectors of texts
-   */
-  RecordSource open(
-      Map<String, FieldType> types, boolean embeds, TargetShape shape, ImportDisplay display) {
-    RecordSource source = open(options.with(types, shape), display);
-    if (embeds || source.passedOver().isEmpty()) {
-      return source;
-    }
-    source.close();
-    return open(options.withoutText().with(types, shape), display);
+public record ImportFile(InputFiles input, ImportOptions options, long limit) {
+  /** The only file, or the folder of all. */
+  public Path path() {
+    return input.name();
   }
 
-  private RecordSource open(ImportOptions chosen, ImportDisplay display) {
-    try (ReadProgress checked = ReadProgress.of(path, display)) {
-      return RecordSources.open(
-          path, format.orElseGet(() -> ImportFormat.of(path)), chosen, limit, checked);
+  /**
+   * Finds out what the files hold, and shows what was chosen.
+   *
+   * @param types declared types of metadata fields
+   */
+  Survey survey(Map<String, FieldType> types, ImportTarget target, TargetShape shape, ImportDisplay display) {
+    Survey survey;
+    try (ReadProgress checked = ReadProgress.of(input.bytes(), display)) {
+      survey = new Survey(input, options.with(types, shape), target.embeds(), limit, checked);
     }
+    survey.notices().forEach(display::note);
+    return survey;
   }
 
   /** The file's name without its ending, as a collection may be called. */
   public static String collectionName(Path file) {
-    String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
+    String name = Objects.toString(file.getFileName(), "").toLowerCase(Locale.ROOT);
     int dot = name.indexOf('.');
     String stem = dot > 0 ? name.substring(0, dot) : name;
     String legal = stem.replaceAll("[^a-z0-9_-]+", "-").replaceAll("^[^a-z0-9]+", "");

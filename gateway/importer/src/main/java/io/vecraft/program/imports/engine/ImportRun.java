@@ -3,16 +3,18 @@ package io.vecraft.program.imports.engine;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.RecordSource;
+import io.vecraft.program.imports.RejectedRow;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,6 +43,8 @@ final class ImportRun {
   private final AtomicLong stored = new AtomicLong();
   private final RecordWarnings warnings;
   private Function<ImportRecord, ImportRecord> prepare = Function.identity();
+  private final AtomicLong refused = new AtomicLong();
+  private Optional<Consumer<RejectedRow>> rejected = Optional.empty();
   private int textsMax = Integer.MAX_VALUE;
   private long bytesWithTextsMax = BATCH_BYTES;
   private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
@@ -72,27 +76,32 @@ final class ImportRun {
   }
 
   /** Adds a change of each record before it is sent. */
-  void prepareWith(BiFunction<ImportRecord, RecordWarnings, ImportRecord> change) {
-    prepare = prepare.andThen(record -> change.apply(record, warnings));
+  void prepareWith(UnaryOperator<ImportRecord> change) {
+    prepare = prepare.andThen(change);
+  }
+
+  /** Leaves out the records that the server refuses, and passes them on. */
+  void skipRefused(Consumer<RejectedRow> listener) {
+    rejected = Optional.of(listener);
   }
 
   /** A record of a batch that is being put together. */
   private record Item(ImportRecord record, byte[] json) {}
 
   /**
-   * Sends what the state does not know to be acknowledged; returns how many records that was. Of
+   * Sends what the state does not know to be acknowledged; returns how many records that was, without refused ones. Of
    * several records with one id the last one stays.
    */
   long run(RecordSource source, ImportState state) {
     var rows = new AtomicLong();
     long skip = state.acknowledged();
-    stored.set(skip);
+    stored.set(skip - state.refused().size());
+    rejected.ifPresent(state.refused()::forEach);
     long first;
     try (DuplicateIds ids = new DuplicateIds();
-        ImportDisplay.Counter progress = progress(source, rows)) {
+        ImportDisplay.Counter progress = display.count("records", source.total())) {
       while (rows.get() < skip && source.hasNext()) {
-        ImportRecord record = source.next();
-        ids.add(record.id(), record.place().number());
+        take(source, ids);
         rows.incrementAndGet();
       }
       first = rows.get();
@@ -102,7 +111,7 @@ final class ImportRun {
     } finally {
       warnings.show();
     }
-    return rows.get() - first;
+    return rows.get() - first - refused.get();
   }
 
   private void send(
@@ -123,6 +132,7 @@ final class ImportRun {
             },
             this::located,
             this::warn)) {
+      rejected.ifPresent(listener -> writer.leaveOut((batch, e) -> leaveOut(batch, e, state, listener)));
       while (source.hasNext() && rows.get() < limit) {
         boolean beginning = stored.get() == 0;
         writer.send(next(source, state.run(), rows, ids));
@@ -137,7 +147,7 @@ final class ImportRun {
 
   /** Records of this file that are acknowledged, in earlier runs too. */
   long stored() {
-    return stored.get();
+    return Math.max(0, stored.get() - refused.get());
   }
 
   /** The ids that the file holds more than once, as far as it was read. */
@@ -145,18 +155,11 @@ final class ImportRun {
     return duplicates;
   }
 
-  private ImportDisplay.Counter progress(RecordSource source, AtomicLong rows) {
-    OptionalLong known = source.totalHint();
-    return known.isPresent()
-        ? display.count("records", Math.min(limit, known.getAsLong()))
-        : display.estimate("records", () -> estimate(rows.get(), source.fractionRead()));
-  }
-
-  /** How many records there are if the rest of the file is like the part that was read. */
-  private OptionalLong estimate(long rows, double fraction) {
-    return rows == 0 || fraction <= 0
-        ? OptionalLong.empty()
-        : OptionalLong.of(Math.min(limit, Math.max(rows, Math.round(rows / fraction))));
+  private ImportRecord take(RecordSource source, DuplicateIds ids) {
+    ImportRecord record = prepare.apply(source.next());
+    ids.add(record.id(), record.place().key());
+    record.warnings().forEach(reason -> warnings.add(reason, 1, record.place(), record.id()));
+    return record;
   }
 
   private ImportWriter.Batch next(
@@ -172,8 +175,7 @@ final class ImportRun {
         && start + records < limit
         && bytes < (texts > 0 ? bytesWithTextsMax : BATCH_BYTES)
         && source.hasNext()) {
-      ImportRecord record = prepare.apply(source.next());
-      ids.add(record.id(), record.place().number());
+      ImportRecord record = take(source, ids);
       Item item = new Item(record, UpsertBody.packed(record));
       items.put(record.id(), item);
       // Large records count twice, so that the last one keeps the batch below the bound.
@@ -211,19 +213,44 @@ final class ImportRun {
         batch.ids().get(index));
   }
 
+  /** The position in its batch of the record that a refusal is about. */
+  private static OptionalInt subject(ImportWriter.Batch batch, ApiException e) {
+    Matcher item = ITEM.matcher(e.field().orElse(""));
+    return item.matches() && Integer.parseInt(item.group(1)) < batch.places().size()
+        ? OptionalInt.of(Integer.parseInt(item.group(1)))
+        : OptionalInt.empty();
+  }
+
+  /** The field of a record that a refusal is about; empty for the whole record. */
+  private static String field(ApiException e) {
+    return ITEM.matcher(e.field().orElse("")).replaceFirst("$2");
+  }
+
+  private OptionalInt leaveOut(
+      ImportWriter.Batch batch, ApiException e, ImportState state, Consumer<RejectedRow> listener) {
+    OptionalInt subject = e.status() == 400 || e.status() == 413 ? subject(batch, e) : OptionalInt.empty();
+    subject.ifPresent(index -> {
+      String reason = e.getMessage() + (field(e).isEmpty() ? "" : " (" + field(e) + ")");
+      var row = new RejectedRow(batch.places().get(index).toString(), Optional.of(batch.ids().get(index)), reason);
+      state.refuse(batch.end(), row);
+      refused.incrementAndGet();
+      listener.accept(row);
+    });
+    return subject;
+  }
+
   /** The refusal with the place and the id of the record that it is about. */
   private ApiException located(ImportWriter.Batch batch, ApiException e) {
-    Matcher item = ITEM.matcher(e.field().orElse(""));
-    if (!item.matches() || Integer.parseInt(item.group(1)) >= batch.places().size()) {
+    if (subject(batch, e).isEmpty()) {
       return e;
     }
-    int index = Integer.parseInt(item.group(1));
+    int index = subject(batch, e).getAsInt();
     String id = display.printable(batch.ids().get(index));
     return new ApiException(
         e.status(),
         e.code(),
         "%s (id %s): %s".formatted(batch.places().get(index), id, e.getMessage()),
-        item.group(2),
+        field(e),
         "");
   }
 }

@@ -5,9 +5,12 @@ import io.vecraft.program.imports.Place;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -48,6 +51,8 @@ public final class ImportWriter implements AutoCloseable {
 
   /** The smallest body that a proxy or the server has refused as too large. */
   private final AtomicInteger refusedBytes = new AtomicInteger(Integer.MAX_VALUE);
+
+  private volatile BiFunction<Batch, ApiException, OptionalInt> leftOut = (_, _) -> OptionalInt.empty();
 
   /** Whether the server is of a release that takes no vectors as base64. */
   private volatile boolean needsNumbers;
@@ -102,6 +107,16 @@ public final class ImportWriter implements AutoCloseable {
   }
 
   /**
+   * Sends a refused batch again without its bad record.
+   *
+   * @param record returns the position of that record in the batch, or empty to let the batch fail;
+   *     is called by any thread
+   */
+  void leaveOut(BiFunction<Batch, ApiException, OptionalInt> record) {
+    leftOut = record;
+  }
+
+  /**
    * Hands a batch over; waits while as many as allowed are in flight.
    *
    * @throws RuntimeException the reason why an earlier batch failed for good
@@ -125,28 +140,34 @@ public final class ImportWriter implements AutoCloseable {
   }
 
   private void write(Batch batch) {
-    deliverInParts(batch);
+    Deque<Batch> open = new ArrayDeque<>(List.of(batch));
+    while (!open.isEmpty()) {
+      deliverOrDivide(open.pop()).reversed().forEach(open::push);
+    }
     done.accept(batch);
     batch.ids().forEach(inFlight::remove);
   }
 
-  private void deliverInParts(Batch batch) {
+  /** Returns what has to be sent in its place. */
+  private List<Batch> deliverOrDivide(Batch batch) {
     List<Batch> halves =
         batch.body().length < refusedBytes.get() ? List.of() : BatchHalves.of(batch);
-    if (halves.isEmpty()) {
-      try {
-        deliver(batch);
-      } catch (ApiException e) {
-        // Halves have other request ids, so they would repeat what may have been written.
-        boolean isRefused = e.status() == 413 && !e.code().equals("outcome_unknown");
-        halves = isRefused ? BatchHalves.of(batch) : List.of();
-        if (halves.isEmpty()) {
-          throw refused.apply(batch, e);
-        }
-        refusedBytes.accumulateAndGet(batch.body().length, Math::min);
-      }
+    if (!halves.isEmpty()) {
+      return halves;
     }
-    halves.forEach(this::deliverInParts);
+    try {
+      deliver(batch);
+      return List.of();
+    } catch (ApiException e) {
+      // Halves have other request ids, so they would repeat what may have been written.
+      boolean isRefused = e.status() == 413 && !e.code().equals("outcome_unknown");
+      halves = isRefused ? BatchHalves.of(batch) : List.of();
+      if (halves.isEmpty()) {
+        return BatchHalves.without(batch, leftOut.apply(batch, e).orElseThrow(() -> refused.apply(batch, e)));
+      }
+      refusedBytes.accumulateAndGet(batch.body().length, Math::min);
+      return halves;
+    }
   }
 
   /** Waits until everything handed over is acknowledged. */

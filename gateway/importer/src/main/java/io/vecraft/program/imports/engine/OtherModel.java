@@ -2,13 +2,9 @@ package io.vecraft.program.imports.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.imports.FieldNames;
 import io.vecraft.program.imports.ImportRecord;
-import io.vecraft.program.rest.RestClient;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.vecraft.program.imports.NestedField;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Imports into a collection whose embedding is not the one that made the vectors of the file. */
@@ -19,10 +15,20 @@ final class OtherModel {
   private OtherModel() {}
 
   /**
+   * Whether texts take the place of the files' vectors in an existing collection.
+   *
+   * @param asked by the user
+   */
+  static boolean embedsTexts(boolean asked, Optional<ObjectNode> exported, ImportTarget target) {
+    return asked
+        || target.description().flatMap(now -> exported.filter(old -> outdates(old, now))).isPresent();
+  }
+
+  /**
    * Whether the vectors of an export are of no use in a collection that embeds. Those of a
    * collection without an embedding are the caller's own, and stay if they fit.
    */
-  static boolean outdates(JsonNode exported, JsonNode target) {
+  private static boolean outdates(JsonNode exported, JsonNode target) {
     if (!target.hasNonNull(EMBEDDING)) {
       return false;
     }
@@ -42,39 +48,19 @@ final class OtherModel {
   }
 
   /** The record with its text in place of its vector. One without a text keeps that vector. */
-  static ImportRecord embedded(
-      ImportRecord record, Optional<String> textField, RecordWarnings warnings) {
+  static ImportRecord embedded(ImportRecord record, Optional<String> textField) {
     Optional<String> text =
         record.text().or(() -> textField.flatMap(field -> textIn(record, field)));
-    if (text.isEmpty()) {
-      if (record.vector().isPresent()) {
-        warnings.add(
-            "there is no text to embed, so the vector of the file stays, although it may be of another model",
-            1,
-            record.place(),
-            record.id());
-      }
-      return record;
+    if (text.isPresent()) {
+      return record.embedding(text.get());
     }
-    return new ImportRecord(
-        record.place(),
-        record.id(),
-        record.isNumbered(),
-        Optional.empty(),
-        text,
-        record.metadataJson(),
-        record.vectorsJson());
+    return record.vector().isEmpty()
+        ? record
+        : record.withWarning(
+            "there is no text to embed, so the vector of the file stays, although it may be of another model");
   }
 
   private static Optional<String> textIn(ImportRecord record, String field) {
-    JsonNode metadata;
-    try {
-      metadata = RestClient.JSON.readTree(record.metadataJson());
-    } catch (IOException e) {
-      throw new UncheckedIOException("reading from memory", e);
-    }
-    return FieldNames.find(metadata.propertyStream().map(Map.Entry::getKey).toList(), field)
-        .map(name -> metadata.path(name).textValue())
-        .filter(text -> !text.isBlank());
+    return new NestedField(field).get(record.metadata()).map(JsonNode::textValue).filter(text -> !text.isBlank());
   }
 }

@@ -1,12 +1,8 @@
 package io.vecraft.program.imports.engine;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.function.DoubleConsumer;
 
-/** Shows how much of a file has been read while nothing is written yet. */
+/** Shows how much of the files has been read while nothing is written yet. */
 public final class ReadProgress implements DoubleConsumer, AutoCloseable {
   private final long megabytes;
   private final ImportDisplay.Counter progress;
@@ -17,13 +13,8 @@ public final class ReadProgress implements DoubleConsumer, AutoCloseable {
     this.progress = progress;
   }
 
-  static ReadProgress of(Path file, ImportDisplay display) {
-    try {
-      long bytes = Files.exists(file) ? Files.size(file) : 0;
-      return new ReadProgress(bytes, display.count("MB checked", megabytes(bytes)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(file + " cannot be read: " + e.getMessage(), e);
-    }
+  static ReadProgress of(long bytes, ImportDisplay display) {
+    return new ReadProgress(bytes, display.count("MB checked", megabytes(bytes)));
   }
 
   private static long megabytes(long bytes) {

@@ -11,7 +11,7 @@ import java.util.Map;
 final class RecordWarnings {
   private record Concerned(long count, Place place, String id) {
     Concerned and(Concerned other) {
-      Concerned first = place.number() <= other.place.number() ? this : other;
+      Concerned first = place.key() <= other.place.key() ? this : other;
       return new Concerned(count + other.count, first.place, first.id);
     }
   }

@@ -32,12 +32,22 @@ record SchemaAdditions(Map<String, String> fields) {
     return types;
   }
 
+  /** The types of the fields of a collection, once it has these too. */
+  Map<String, FieldType> typesIn(ImportTarget target) {
+    Map<String, FieldType> types = target.types();
+    types.putAll(types());
+    return types;
+  }
+
   /**
    * Refuses a type that the stored records do not have.
    *
    * @throws UsageException names the option and what the records hold
    */
   void requireStored(ImportTarget target) {
+    if (isEmpty()) {
+      return;
+    }
     Map<String, FieldType> stored = target.storedTypes();
     types()
         .forEach((field, type) -> {
@@ -77,9 +87,9 @@ record SchemaAdditions(Map<String, String> fields) {
         types().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, type -> type.getValue().text()));
     SchemaValidator validator = SchemaValidator.of(MetadataSchema.of(known));
-    try (ReadProgress checked = ReadProgress.of(file, display)) {
+    try (ImportDisplay.Counter checked = display.count("records checked", source.total())) {
       while (source.hasNext()) {
-        checked.accept(source.fractionRead());
+        checked.add(1);
         require(validator, file, source.next(), display);
       }
     }

@@ -1,7 +1,6 @@
 package io.vecraft.program.imports.engine;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.ImportRecord;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +11,7 @@ public interface WantedCollection {
    * The body that creates it.
    *
    * @param exported the definition of the collection that the file was exported from
-   * @param first the first record of the file, once it is read
+   * @param first the first record with a vector, or else the first one, once the files are read
    */
   ObjectNode definition(Optional<ObjectNode> exported, Optional<ImportRecord> first);
 

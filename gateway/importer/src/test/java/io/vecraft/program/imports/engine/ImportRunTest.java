@@ -8,6 +8,7 @@ import io.vecraft.program.imports.ImportOptions;
 import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.Place;
 import io.vecraft.program.imports.RecordSource;
+import io.vecraft.program.imports.RejectedRow;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.FakeServer;
 import io.vecraft.program.rest.RestClient;
@@ -25,11 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,11 +66,6 @@ class ImportRunTest {
     }
 
     @Override
-    public Counter estimate(String what, Supplier<OptionalLong> total) {
-      return this;
-    }
-
-    @Override
     public void note(String line) {}
 
     @Override
@@ -93,18 +88,13 @@ class ImportRunTest {
     private int next;
 
     @Override
-    public OptionalLong totalHint() {
-      return OptionalLong.of(RECORDS);
+    public long total() {
+      return RECORDS;
     }
 
     @Override
-    public double fractionRead() {
-      return (double) next / RECORDS;
-    }
-
-    @Override
-    public List<String> notices() {
-      return List.of();
+    public Place place(long key) {
+      return new Place("row", key);
     }
 
     @Override
@@ -140,7 +130,7 @@ class ImportRunTest {
     return ImportState.open(
         directory.resolve("states"),
         "target",
-        file,
+        List.of(file),
         10,
         ImportOptions.defaults(),
         Map::of,
@@ -262,18 +252,13 @@ class ImportRunTest {
     }
 
     @Override
-    public OptionalLong totalHint() {
-      return OptionalLong.empty();
+    public long total() {
+      return ids.size();
     }
 
     @Override
-    public double fractionRead() {
-      return (double) next / ids.size();
-    }
-
-    @Override
-    public List<String> notices() {
-      return List.of();
+    public Place place(long key) {
+      return new Place("line", key);
     }
 
     @Override
@@ -360,6 +345,33 @@ class ImportRunTest {
   }
 
   @Test
+  void aResumedRunListsWhatTheServerRefusedBefore() throws IOException {
+    server.answer(request -> {
+      List<String> ids = ids(request);
+      int bad = Math.max(ids.indexOf("3"), Math.max(ids.indexOf("4"), ids.indexOf("77")));
+      return bad < 0
+          ? FakeServer.ok(WRITTEN)
+          : new FakeServer.Reply(
+              400,
+              "{\"error\":{\"code\":\"invalid_vector\",\"message\":\"zero\",\"field\":\"vectors[%d].vector\"}}".formatted(bad));
+    });
+    ImportState begun = state(false);
+    List<RejectedRow> rejected = new ArrayList<>();
+    try (RestClient api = server.api(Duration.ofMillis(50))) {
+      var first = new ImportRun(api, new Silent(), "c", 10, 1, 20);
+      first.skipRefused(_ -> {});
+      assertThat(first.run(new Numbers(), begun)).isEqualTo(18);
+      begun.save();
+      var second = new ImportRun(api, new Silent(), "c", 10, 1, Long.MAX_VALUE);
+      second.skipRefused(rejected::add);
+      assertThat(second.run(new Numbers(), state(false))).isEqualTo(RECORDS - 21);
+      assertThat(second.stored()).isEqualTo(RECORDS - 3);
+    }
+    assertThat(rejected).map(RejectedRow::place).containsExactly("row 4", "row 3", "row 77");
+    assertThat(rejected.getFirst()).isEqualTo(new RejectedRow("row 4", Optional.of("4"), "zero (vector)"));
+  }
+
+  @Test
   void anImportOfAVersionWithoutTypesIsResumed() throws IOException {
     ImportState begun = state(false);
     Path saved;
@@ -402,6 +414,17 @@ class ImportRunTest {
     assertThat(third.run()).isNotEqualTo(second.run());
     Files.writeString(file, "other content");
     assertThat(state(false).run()).isNotEqualTo(third.run());
+  }
+
+  @Test
+  void severalFilesResumeOnlyWhileAllAreUnchanged() throws Exception {
+    List<Path> parts = List.of(file, Files.writeString(directory.resolve("second"), "a"));
+    Callable<String> run =
+        () -> ImportState.open(directory, "target", parts, 10, ImportOptions.defaults(), Map::of, false).run();
+    String first = run.call();
+    assertThat(run.call()).isEqualTo(first);
+    Files.writeString(parts.getLast(), "ab");
+    assertThat(run.call()).isNotEqualTo(first);
   }
 
   @Test

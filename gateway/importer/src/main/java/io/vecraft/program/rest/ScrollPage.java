@@ -1,9 +1,9 @@
-package io.vecraft.program.cli.connection;
+package io.vecraft.program.rest;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Optional;
 
 /** The answer to a scroll, read without building its records. */
@@ -20,6 +20,7 @@ public final class ScrollPage {
   public static Optional<String> read(byte[] answer, RecordReader records) throws IOException {
     Optional<String> cursor = Optional.empty();
     try (JsonParser json = RestClient.JSON.createParser(answer)) {
+      json.enable(JsonParser.Feature.USE_FAST_DOUBLE_PARSER);
       json.nextToken();
       for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
         JsonToken value = json.nextToken();
@@ -35,5 +36,16 @@ public final class ScrollPage {
       }
     }
     return cursor;
+  }
+
+  /** The numbers of the array at whose start the parser is. */
+  public static float[] floats(JsonParser json) throws IOException {
+    float[] numbers = new float[64];
+    int count = 0;
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      numbers = count < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * count);
+      numbers[count++] = json.getFloatValue();
+    }
+    return Arrays.copyOf(numbers, count);
   }
 }
