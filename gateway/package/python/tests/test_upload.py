@@ -285,6 +285,8 @@ def test_a_data_set_of_hugging_face_arrives(docs: vecraft.Collection) -> None:
         ({}, "give a table"),
         ({"data": "text"}, "is not a table"),
         ({"data": VECTORS, "ids": [1, 2]}, "2 ids for 2500 rows"),
+        ({"data": VECTORS[:3], "ids": {"u1", "u2", "u3"}}, "a set has no order"),
+        ({"data": VECTORS[:2], "ids": {0: "u1", 1: "u2"}}, r"give its \.values\(\)"),
         ({"data": iter(({}, {})), "vectors": iter(VECTORS)}, "fewer or more vectors than rows"),
         ({"data": pl.LazyFrame({"vector": [[1]]})}, r"collect\(\)"),
         ({"data": SMALL[["id", "id", "vector"]]}, "two columns are named 'id'"),
@@ -298,6 +300,13 @@ def test_what_is_no_data_is_refused(
 ) -> None:
     with pytest.raises(vecraft.VecraftError, match=message):
         docs.upload(**arguments)
+
+
+def test_the_keys_and_values_of_a_dictionary_are_ids(docs: vecraft.Collection) -> None:
+    names = {7: "u1", 3: "u2"}
+    docs.upload(SQUARE[:2], ids=names.values())
+    docs.upload(SQUARE[2:], ids=names.keys())
+    assert [record.vector for record in docs.get(["u1", "u2", "7", "3"])] == SQUARE.tolist()
 
 
 def test_without_numpy_everything_but_arrays_works(folder: Path, docs: vecraft.Collection) -> None:
@@ -318,6 +327,8 @@ def test_a_server_that_takes_no_packed_vectors_gets_numbers() -> None:
     bodies = []
 
     def answer(request: httpx.Request) -> httpx.Response:
+        if request.url.path.endswith("/count"):
+            return httpx.Response(200, json={"count": 0})
         records = json.loads(request.content)["vectors"]
         bodies.append(records)
         if isinstance(records[0]["vector"], str):

@@ -6,6 +6,7 @@ The type of the column decides, because the libraries lose it when they make val
 
 from __future__ import annotations
 
+import re
 from array import array
 from binascii import b2a_base64
 from collections.abc import Callable, Iterable
@@ -15,18 +16,26 @@ from itertools import islice
 from typing import Any
 
 from . import _values
+from ._fields import VECTORS
 from ._values import Float32
+from ._warn import warn
 
 _NANOSECONDS = {"s": 10**9, "ms": 10**6, "us": 10**3, "ns": 1}
 _DAY_NS = 86_400 * 10**9
 _EPOCH = date(1970, 1, 1)
 _ARROW_LISTS = ("list", "large_list", "fixed_size_list", "list_view", "large_list_view")
 _ARROW_FLOATS = ("halffloat", "float", "double")
+_BYTE_LISTS = re.compile(r"\w*(list|array)\w*[<(](\w+: )?uint8")
 _POLARS_FLOATS = ("Float16", "Float32")
 
 
 def values_of(column: Any, name: str) -> list[Any]:
     """The values of a column of any of the libraries."""
+    if name.lower() in VECTORS and _holds_byte_lists(column):
+        warn(
+            f"each byte in column {name} becomes a dimension. If they are packed floats or bits,"
+            " as Milvus writes them, convert them to lists of floats first"
+        )
     try:
         if hasattr(column, "iloc"):
             return _pandas(column, name)
@@ -35,6 +44,13 @@ def values_of(column: Any, name: str) -> list[Any]:
         raise _values.refused(
             f"column {name} has a time outside of the years 1 to 9999", name
         ) from None
+
+
+def _holds_byte_lists(column: Any) -> bool:
+    kind = str(column.type if hasattr(column, "to_pylist") else column.dtype).lower()
+    if kind == "object" and hasattr(column, "iloc") and len(column):
+        return str(getattr(column.iloc[0], "dtype", "")) == "uint8"
+    return _BYTE_LISTS.match(kind) is not None
 
 
 def _unknown(kind: Any, name: str) -> Exception:

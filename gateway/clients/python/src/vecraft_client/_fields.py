@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
-from . import _values, _vectors
+from . import _encoded, _values, _vectors
 from ._warn import warn
 from .errors import InvalidValueError
 from .models import Collection
 
-_VECTORS = ("vector", "embedding", "embeddings", "vectors", "emb", "embs", "vec", "dense_vector")
+VECTORS = ("vector", "embedding", "embeddings", "vectors", "emb", "embs", "vec", "dense_vector")
 _NUMBERED = re.compile(r"(.*?)[\s_.\-\[]*([0-9]{1,7})]?")
 _DIMENSION = re.compile(r"|dim|dimension|d|v|vec|vector|e|emb|embedding|x|f|feature|feat|component")
 _OUTERMOST = re.compile(r"(?<!\\)\.")
@@ -39,7 +39,7 @@ def _names(fields: tuple[Any, ...]) -> _Names:
     def find(name: str) -> Any:
         return name if name in fields else lower.get(name)
 
-    vectors = tuple(find(name) for name in _VECTORS if name in lower)
+    vectors = tuple(find(name) for name in VECTORS if name in lower)
     return _Names(find("id"), find("text"), vectors, _dimensions(lower))
 
 
@@ -70,10 +70,17 @@ class Fields:
         self._describe = describe and lru_cache(maxsize=1)(describe)
         self._warn = lru_cache(maxsize=_MANY)(warn)
         self._list: Any = None
+        self._had_vector = False
 
     def named(self, given: Mapping[Any, Any]) -> Mapping[Any, Any]:
         """The row with the usual names; the given one is not changed."""
-        given = self._with_named_vectors(given)
+        given = _encoded.with_unpacked(self._with_named_vectors(given), self._warn)
+        if isinstance(vector := given.get("vector"), str):
+            given = {**given, "vector": _encoded.vector_of(vector) or vector}
+        elif isinstance(vector, Mapping) and self._describe and self._describe().vectors:
+            # Qdrant has the named vectors in place of the default one, which has the empty name.
+            named = {_vectors.Field(f"{_vectors.PREFIX}{n}"): v for n, v in vector.items() if n}
+            given = {**given, **named, "vector": vector.get("")}
         if "id" in given and _is_given(given.get("vector")):
             return given
         row = dict(given)
@@ -87,6 +94,31 @@ class Fields:
         elif isinstance(text := row.get(names.text), str):
             row["text"] = text
         return row
+
+    def with_gap_stated(self, row: Mapping[Any, Any]) -> Mapping[Any, Any]:
+        """A named row that lacks the vector of its column, as one that is meant to have none.
+
+        That applies where nothing would embed or search its text.
+        """
+        if _is_given(row.get("vector")):
+            self._had_vector = True
+            return row
+        columns = [name for name in (*_names(tuple(row)).vectors, self._list) if name in row]
+        inner = row["metadata"] if _is_given(row.get("metadata")) else {}
+        if (
+            not (columns or self._had_vector)
+            or any(_is_given(row[name]) for name in columns)
+            or not (isinstance(row.get("text"), str) and isinstance(inner, Mapping))
+            or self.embeds()
+            or not self.needs_vector()
+        ):
+            return row
+        self._warn(
+            "rows without a vector are stored without one, although other rows have one;"
+            " skip_bad_rows=True leaves them out"
+        )
+        rest = {name: value for name, value in row.items() if name not in (*columns, "text")}
+        return {**rest, "vectors": {}, "metadata": {"text": row["text"], **inner}}
 
     def _with_named_vectors(self, row: Mapping[Any, Any]) -> Mapping[Any, Any]:
         """The row, where a field with the name of a vector of the collection is that vector."""
@@ -164,17 +196,27 @@ class Fields:
         for name in names.vectors:
             if _is_numbers(row[name]) and (not has_text or self._replaces_text(row[name])):
                 return row.pop(name)
+        for name in names.vectors:
+            if isinstance(row[name], str) and (numbers := _encoded.vector_of(row[name])):
+                if not (has_text and self.embeds()):
+                    del row[name]
+                    return numbers
+                self._warn(f"{name} becomes metadata. If it holds the vectors, name it vector")
+                inner = row["metadata"] if isinstance(row.get("metadata"), Mapping) else {}
+                row["metadata"] = {name: row.pop(name), **inner}
+                return None
         if _is_given(row.get("embedding")):
             return row.pop("embedding")
         if names.dimensions and not (has_text and self.embeds()):
             return [row.pop(name) for name in names.dimensions]
+        values = {name: _array_or_same(value) for name, value in row.items()}
         lists = [
             name
-            for name, value in row.items()
+            for name, value in values.items()
             if _is_floats(value) and not str(name).startswith(_vectors.PREFIX)
         ]
         if has_text and (lists or names.dimensions) and self.embeds():
-            long = [str(name) for name in lists if len(row[name]) >= _MANY]
+            long = [str(name) for name in lists if len(values[name]) >= _MANY]
             if len(names.dimensions) >= _MANY:
                 long.append(f"{names.dimensions[0]} to {names.dimensions[-1]}")
             if long:
@@ -188,7 +230,17 @@ class Fields:
             self._list = lists[0]
         elif self._list is None:
             return None
-        return row.pop(self._list) if _is_numbers(row.get(self._list)) else None
+        if isinstance(text := row.get(self._list), str):
+            values[self._list] = _encoded.array_of(text)
+        if not _is_numbers(values.get(self._list)):
+            return None
+        del row[self._list]
+        return values[self._list]
+
+
+def _array_or_same(value: Any) -> Any:
+    """The numbers of a text that has floats in brackets."""
+    return (isinstance(value, str) and "." in value and _encoded.array_of(value)) or value
 
 
 def _is_given(value: Any) -> bool:
@@ -219,7 +271,9 @@ def with_plain_columns(row: dict[Any, Any]) -> dict[Any, Any]:
     plain = {
         name: row.pop(name)
         for name, kind in (("collection", ()), ("metadata", Mapping), ("text", str))
-        if _is_given(row.get(name)) and not isinstance(row[name], kind)
+        if _is_given(row.get(name))
+        and not isinstance(row[name], kind)
+        and not (name == "metadata" and _encoded.is_object(row[name]))
     }
     if plain:
         inner = row.get("metadata")

@@ -52,11 +52,23 @@ def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[A
     columns = {"vector": vectors, "id": ids, **named}
     given = {name: column for name, column in columns.items() if column is not None}
     for name, column in given.items():
+        _require_order(column, _plural(name), total)
         if total is not None and _length(column) not in (None, total):
             field = _plural(name)
             raise _values.refused(f"{_length(column)} {field} for {total} rows", field)
     rows = _rows(data)
     return (_joined(rows, given) if given else rows), total
+
+
+def _require_order(column: Any, field: str, rows: int | None) -> None:
+    if isinstance(column, (set, frozenset)) and len(column) > 1:
+        raise _values.refused(f"a set has no order; give the {field} as a list", field)
+    if isinstance(column, Mapping) and (
+        rows not in (None, 1) or list(column) == list(range(len(column)))
+    ):
+        raise _values.refused(
+            f"the {field} are a dictionary; give its .values() or its .keys()", field
+        )
 
 
 def _has_columns(vectors: Mapping[Any, Any]) -> bool:

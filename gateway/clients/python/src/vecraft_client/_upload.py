@@ -25,6 +25,7 @@ from ._copies import Copies
 from ._fields import Fields
 from ._outcome import Tries
 from ._progress import Progress
+from ._row_numbers import RowNumbers
 from ._rows import rows_of
 from ._sync import Operations
 from ._types import Json
@@ -101,7 +102,8 @@ def upload(
 ) -> UploadResult:
     """Writes a table, arrays or any number of records into a collection.
 
-    Of rows with the same id the last one stays. Rows without an id have their number as id.
+    Of rows with the same id the last one stays. Rows without an id have their number as id,
+    and are refused if they would replace other records so.
 
     Args:
         client: a client or a session.
@@ -136,6 +138,7 @@ class _Row:
     number: int
     id: str
     json: bytes
+    is_numbered: bool
 
 
 @dataclass
@@ -166,6 +169,7 @@ class _Upload:
         self._run = uuid.uuid4().hex
         self._write: Callable[[array[float]], bytes] = _values.packed_json
         self._ids = _SeenIds()
+        self._numbers = RowNumbers(client, collection)
         describe = cache(lambda: client.get_collection(collection))
         self._fields = Fields(describe)
         self._copies = Copies(describe)
@@ -185,6 +189,9 @@ class _Upload:
         pool = ThreadPoolExecutor(max(1, concurrency), "vecraft-upload")
         try:
             for count, batch in enumerate(self._unstored(self._batches(rows), progress)):
+                self._numbers.require_apart_from_stored(
+                    {row.id: row.json for row in batch.rows.values() if row.is_numbered}
+                )
                 if any(not batch.rows.keys().isdisjoint(sent.rows) for sent in self._sent.values()):
                     # A later row must not be overtaken by an earlier one with its id.
                     self._collect(0, progress)
@@ -205,6 +212,7 @@ class _Upload:
         if self._checkpoint:
             self._checkpoint.delete()
         self._warnings.show()
+        self._numbers.note_gaps()
         return UploadResult(
             written=self._written,
             duplicates=self._ids.duplicates(),
@@ -241,6 +249,7 @@ class _Upload:
             row = self._encoded(number, given)
             if row is not None:
                 self._ids.add(row.id, number)
+                self._numbers.add(row.id, row.is_numbered)
                 # A later row takes the place of an earlier one with its id.
                 batch.rows.pop(row.id, None)
                 batch.rows[row.id] = row
@@ -257,12 +266,15 @@ class _Upload:
 
     def _encoded(self, number: int, given: Any) -> _Row | None:
         if bare := bare_record(given, self._write, number):
-            return _Row(number, *bare)
+            return _Row(number, *bare, "id" not in given)
+        is_numbered = False
         if isinstance(given, Mapping):
             given = self._fields.named(given)
             if number == self._start:
                 self._fields.note_missing_words(given)
-            if "id" not in given:
+            if not self._skip:
+                given = self._fields.with_gap_stated(given)
+            if is_numbered := "id" not in given:
                 given = {**given, "id": number}
         record = None
         try:
@@ -271,7 +283,7 @@ class _Upload:
             )
             once = record.text is not None and self._fields.keeps_text()
             encoded = _writes.upsert_json(record, "", self._collection, self._write, once)
-            return _Row(number, _values.record_id(record.id), encoded)
+            return _Row(number, _values.record_id(record.id), encoded, is_numbered)
         except InvalidValueError as error:
             name = None if record is None or record.id is None else str(record.id)
             if self._reject(number, name, error):
