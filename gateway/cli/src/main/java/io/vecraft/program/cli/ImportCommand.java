@@ -11,6 +11,7 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.engine.FileImport;
+import io.vecraft.program.imports.engine.FileVerification;
 import io.vecraft.program.imports.engine.ImportFile;
 import io.vecraft.program.imports.engine.Rejections;
 import io.vecraft.program.rest.RestClient;
@@ -87,6 +88,13 @@ final class ImportCommand extends RecordsCommand {
   int concurrency = 4;
 
   @Option(
+      names = "--verify",
+      description =
+          "Write nothing: compare the files with the collection, list missing, different and"
+              + " additional records, and exit with 1 if there are any.")
+  boolean verify;
+
+  @Option(
       names = "--restart",
       description = "Start over instead of resuming an interrupted import.")
   boolean restart;
@@ -121,6 +129,11 @@ final class ImportCommand extends RecordsCommand {
     var console = new ImportConsole(commandLine().getErr());
     var stated = duplicates.map(given -> FileImport.Duplicates.valueOf(given.name())).orElse(FileImport.Duplicates.UNSTATED);
     var settings = new FileImport.Settings(batch, concurrency, stated, restart, !noWait, embedTexts);
+    if (verify) {
+      var report = new VerificationReport(out, connection.json);
+      var verification = new FileVerification(api, file, name, settings, console);
+      return report.finish(name, verification.run(wanted, exported, report), console.err());
+    }
     FileImport.Result done = new FileImport(api, file, name, settings, console).run(wanted, exported);
     report(out, name, api.tenant(), done, Vecraft.secondsSince(began));
     return ExitCodes.OK;

@@ -25,7 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -116,6 +118,7 @@ class ImportCommandTest {
     assertThat(call("import", file.toString(), "--collection", name + "-copy"))
         .as("%s", err)
         .isZero();
+    assertThat(call("import", file.toString(), "--collection", name + "-copy", "--verify")).as("%s%s", out, err).isZero();
     Path copy = directory.resolve("copy.jsonl");
     assertThat(call("export", name + "-copy", copy.toString(), "--level=strong")).isZero();
 
@@ -187,6 +190,58 @@ class ImportCommandTest {
       records.put(record.path("id").textValue(), record.toString());
     }
     return records;
+  }
+
+  @Test
+  void aVerificationListsEveryDifferenceAndWritesNothing(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("proof.jsonl");
+    String line = "{'id':'%s','vector':[%s],'terms':{'indices':[%s],'values':[%s]},'text':'%s','n':%s}\n".replace('\'', '"');
+    String same = line.formatted("same", "0.1,-0.0", "7,2", "0.1,3", "a", "1.0");
+    Files.writeString(
+        file,
+        same + Stream.of("v", "s", "t", "m", "more").map(id -> line.formatted(id, "1,2", "1", "1", "a", 1)).collect(Collectors.joining()));
+    assertThat(call("import", file.toString(), "--verify")).isEqualTo(ExitCodes.NOT_FOUND);
+    assertThat(exists("proof")).isFalse();
+    assertThat(call("import", file.toString(), "--vectors={\"terms\":{\"kind\":\"sparse\"}}")).as("%s", err).isZero();
+    assertThat(call("import", file.toString(), "--verify", "--batch=2")).as("%s", out).isZero();
+    assertThat(out.toString()).contains("6 equal, 0 missing, 0 different, 0 additional");
+
+    Files.writeString(
+        file,
+        line.formatted("same", "9,9", "1", "1", "replaced", 1)
+            + line.formatted("same", "0.1,0", "2,7", "3,0.1", "a", 1)
+            + line.formatted("v", "1,2.0000002", "1", "1", "a", 1)
+            + line.formatted("s", "1,2", "2", "1", "a", 1)
+            + line.formatted("t", "1,2", "1", "1", "b", 1)
+            + line.formatted("m", "1,2", "1", "1", "a", "\"1\"")
+            + line.formatted("new", "1,2", "1", "1", "a", 1));
+    for (int twice = 0; twice < 2; twice++) {
+      assertThat(call("import", file.toString(), "--verify", "--schema=x=bool")).isEqualTo(ExitCodes.FAILURE);
+      assertThat(out.toString().lines())
+          .containsExactlyInAnyOrder(
+              "different   v (line 3): vector",
+              "different   s (line 4): vectors",
+              "different   t (line 5): text",
+              "different   m (line 6): metadata",
+              "missing     new (line 7)",
+              "additional  more",
+              "Duplicate ids: 1; the last record of an id was compared.");
+      assertThat(err.toString()).contains("1 equal, 1 missing, 4 different, 1 additional");
+    }
+    assertThat(describe("proof").path("schema")).isEmpty();
+    assertThat(call("import", file.toString(), "--verify", "--json")).isEqualTo(ExitCodes.FAILURE);
+    JsonNode result = RestClient.JSON.readTree(out.toString());
+    assertThat(result.path("different").asInt()).isEqualTo(4);
+    assertThat(result.path("differences").findValuesAsText("id")).contains("more", "new", "v");
+  }
+
+  @Test
+  void whatTheCollectionAddsToARecordIsNoDifference(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("added.csv"), "body,n\nred shoes,1.50\nhat,\n");
+    assertThat(call("collection", "create", "added", "--embedding=hashing", "--ttl=field=a.end,default_s=3600")).isZero();
+    assertThat(call("import", file.toString(), "--text-field=body")).as("%s", err).isZero();
+    assertThat(call("import", file.toString(), "--text-field=body")).as("%s", err).isZero();
+    assertThat(call("import", file.toString(), "--text-field=body", "--verify")).as("%s", out).isZero();
   }
 
   @Test

@@ -242,6 +242,7 @@ class SearchImportTest {
     run("export", name, exported);
     assertThat(run("import", exported, "--collection=" + name + "-copy")).doesNotContain("warning");
     assertThat(records(name + "-copy")).isEqualTo(before).hasSize(2);
+    run("import", exported, "--collection=" + name + "-copy", "--verify");
     assertThat(DefinitionFile.of(api.get(RestClient.path(name + "-copy"))).toString())
         .isEqualTo(DefinitionFile.of(api.get(RestClient.path(name))).toString());
 
@@ -265,6 +266,7 @@ class SearchImportTest {
     run("export", "long", exported);
     assertThat(run("import", exported)).doesNotContain("warning");
     assertThat(records("long-copy")).isEqualTo(before);
+    run("import", exported, "--verify");
     for (String change :
         List.of("delete {'ids':['a']}", "patch {'id':'a','metadata':{'text':'other'}}")) {
       String[] call = json(change).split(" ");

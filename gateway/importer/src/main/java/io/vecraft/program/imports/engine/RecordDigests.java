@@ -8,10 +8,15 @@ import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.NestedField;
 import io.vecraft.program.imports.Vectors;
 import io.vecraft.program.rest.RestClient;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,6 +31,41 @@ import java.util.function.Consumer;
 record RecordDigests(long vector, long vectors, long text, long metadata, long expiry, long passages) {
   /** The digest of a part that the record lacks. */
   static final long NONE = 0;
+
+  /**
+   * The parts in which a stored record differs from this one of a file.
+   *
+   * @param isEmbedded whether the collection makes the vector, so that the file has none to compare
+   */
+  List<String> differences(RecordDigests stored, boolean isEmbedded) {
+    List<String> parts = new ArrayList<>();
+    if (!isEmbedded && vector != stored.vector) {
+      parts.add("vector");
+    }
+    if (vectors != stored.vectors) {
+      parts.add("vectors");
+    }
+    if (text != stored.text) {
+      parts.add("text");
+    }
+    if (metadata != stored.metadata || (expiry != NONE && expiry != stored.expiry)) {
+      parts.add("metadata");
+    }
+    if (passages != NONE && passages != stored.passages) {
+      parts.add("passages");
+    }
+    return parts;
+  }
+
+  void write(DataOutput out) throws IOException {
+    for (long digest : new long[] {vector, vectors, text, metadata, expiry, passages}) {
+      out.writeLong(digest);
+    }
+  }
+
+  static RecordDigests read(DataInput in) throws IOException {
+    return new RecordDigests(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+  }
 
   /** Makes digests. For use by one thread. */
   static final class Maker {
