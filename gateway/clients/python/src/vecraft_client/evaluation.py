@@ -97,7 +97,8 @@ class Evaluation:
         widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
         lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
         if self.unknown_ids:
-            lines.append(f"{self.unknown_ids} of the relevant ids have no record")
+            kind = "ranked" if self.metric == "overlap" else "relevant"
+            lines.append(f"{self.unknown_ids} of the {kind} ids have no record")
         return "\n".join(lines)
 
 

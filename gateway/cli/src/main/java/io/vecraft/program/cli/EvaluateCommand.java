@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "evaluate",
     sortOptions = false,
     description =
-        "Measure the recall of the index, or how well variants of a search rank labelled queries.")
+        "Measure the recall of the index, how well variants of a search rank labelled queries, or the overlap with the rankings of another system.")
 final class EvaluateCommand extends RecordsCommand {
   private static final int WORST_SHOWN = 3;
   static final int TIMEOUT_SECONDS = 300;
@@ -77,6 +77,7 @@ final class EvaluateCommand extends RecordsCommand {
     ObjectNode body = RestClient.object().put("k", k);
     if (variants.isPresent()) {
       body.set("variants", TreeArgument.list(variants.get(), "--variants"));
+      body.path("variants").forEach(variant -> variant.path("rankings").forEach(LabelledQueries::idsAsTexts));
     }
     if (queries.isPresent()) {
       body.set("queries", LabelledQueries.read(queries.get()));
@@ -99,8 +100,9 @@ final class EvaluateCommand extends RecordsCommand {
     }
     if (answer.path("unknown_ids").asInt() > 0) {
       notes.line(
-          "warning: %d of the relevant ids have no record, and count as missed",
-          answer.path("unknown_ids").asInt());
+          "warning: %d of the %s ids have no record, and count as missed",
+          answer.path("unknown_ids").asInt(),
+          answer.path("metric").asText().equals("overlap") ? "ranked" : "relevant");
     }
     List<JsonNode> below =
         answer

@@ -245,6 +245,21 @@ class ImportCommandTest {
   }
 
   @Test
+  void theRankingsOfAnotherSystemNeedNoLabels(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("old.csv"), "id,text,vector\n1,red,1 0\n2,red hat,1 1\n3,hat,0 1\n");
+    assertThat(call("import", file.toString(), "--text-fields=text")).as("%s", err).isZero();
+    Path queries = Files.writeString(directory.resolve("q.jsonl"), "{\"vector\":[1,0]}\n{\"text\":\"hat\"}\n");
+    String old = "--variants={\"name\":\"old\",\"rankings\":[[2,1,3],[3,\"gone\"]]}";
+    assertThat(call("evaluate", "old", queries.toString(), old, "-k=2", "--level=strong", "--json")).as("%s", err).isZero();
+    JsonNode answer = RestClient.JSON.readTree(out.toString());
+    assertThat(answer.at("/variants/1/values").valueStream().map(JsonNode::asDouble)).containsExactly(1.0, 0.5);
+    assertThat(answer.at("/variants/1/worst/0/missed")).hasToString("[\"gone\"]");
+    assertThat(call("evaluate", "old", queries.toString(), old, "-k=2", "--level=strong", "--at-least=0.8")).isEqualTo(ExitCodes.FAILURE);
+    assertThat(out.toString()).contains("OVERLAP@2", "0.750");
+    assertThat(err.toString()).contains("1 of the ranked ids have no record");
+  }
+
+  @Test
   void aRefusalBeforeTheFirstRecordRemovesTheNewCollection(@TempDir Path directory)
       throws Exception {
     Path file = directory.resolve("zero.jsonl");

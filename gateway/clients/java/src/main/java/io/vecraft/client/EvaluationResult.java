@@ -8,7 +8,8 @@ import java.util.stream.StreamSupport;
 /**
  * How well the variants of an {@link Evaluation} have ranked.
  *
- * @param metric {@code ndcg} with labels, otherwise {@code recall}
+ * @param metric {@code ndcg} with labels; without, {@code overlap} if a variant has rankings,
+ *     otherwise {@code recall}
  * @param unknownIds relevant ids without a visible record
  * @param sample the records whose vectors were searched for, if there were no queries
  */

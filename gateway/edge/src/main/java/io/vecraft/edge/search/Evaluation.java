@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The result of an evaluation.
  *
- * @param metric {@code ndcg} or {@code recall}
+ * @param metric {@code ndcg}, {@code overlap} or {@code recall}
  * @param unknownIds relevant ids without a visible record
  * @param sample the records whose vectors were the queries, if the request had none
  */

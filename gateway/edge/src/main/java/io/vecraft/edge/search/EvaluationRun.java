@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>A first read chooses the timestamp, and the sample if there are no queries.
  *   <li>All options are checked, and the texts are embedded together.
- *   <li>Each query is searched in each variant, and without labels also exactly.
+ *   <li>Each query is searched in each variant, and for a recall also exactly.
  * </ol>
  */
 final class EvaluationRun {
@@ -68,6 +68,9 @@ final class EvaluationRun {
   private final CollectionDefinition definition;
   private final List<StoredRecord> sample;
   private final List<Query> queries;
+
+  /** Without labels, the first rankings that were given: the other variants are compared with them. */
+  private final Optional<Variant> reference;
 
   /** By whether they are of the standby embedding, and by text. */
   private final HashBasedTable<Boolean, String, float[]> embedded = HashBasedTable.create();
@@ -102,6 +105,10 @@ final class EvaluationRun {
         sampled
             ? Collections.nCopies(sample.size(), new Query(Map.of(), Map.of()))
             : params.queries;
+    this.reference =
+        params.variants.stream()
+            .filter(variant -> !params.isLabelled() && !variant.rankings().isEmpty())
+            .findFirst();
   }
 
   /** The records whose ids hash lowest, so that a later evaluation has mostly the same ones. */
@@ -133,7 +140,7 @@ final class EvaluationRun {
       throw Checks.invalid(
           "no record of collection " + collection + " has a vector to search for", "queries");
     }
-    List<Variant> variants = params.variants.isEmpty() ? defaultVariants() : params.variants;
+    List<Variant> variants = variants();
     variants.forEach(this::admit);
     variants.stream().filter(variant -> variant.rankings().isEmpty()).forEach(this::embed);
     int unknown = unknownIds();
@@ -148,7 +155,7 @@ final class EvaluationRun {
       measures.forEach(one -> one.compareWith(measures.getFirst()));
     }
     return new Evaluation(
-        params.isLabelled() ? "ndcg" : "recall",
+        params.isLabelled() ? "ndcg" : reference.isPresent() ? "overlap" : "recall",
         unknown,
         sample.stream().map(StoredRecord::getId).toList(),
         IntStream.range(0, variants.size())
@@ -156,6 +163,14 @@ final class EvaluationRun {
             .toList(),
         consistency,
         call.warnings().all());
+  }
+
+  /** Rankings without labels need a search to be compared with. */
+  private List<Variant> variants() {
+    if (reference.isPresent() && params.variants.size() == 1) {
+      return List.of(reference.get(), DEFAULT);
+    }
+    return params.variants.isEmpty() ? defaultVariants() : params.variants;
   }
 
   /** With labels, each mode in which all queries can be searched. */
@@ -190,9 +205,9 @@ final class EvaluationRun {
     if (variant.rankings().isEmpty()) {
       parts.limits.admit(
           call, collection, queries.size(), (long) queries.size() * params.k, "queries");
-    } else if (!params.isLabelled() || variant.rankings().size() != queries.size()) {
+    } else if (params.queries.isEmpty() || variant.rankings().size() != queries.size()) {
       throw Checks.invalid(
-          "rankings needs queries with relevant ids, and one list of ids for each",
+          "rankings needs queries, and one list of ids for each",
           "variants[" + params.variants.indexOf(variant) + "].rankings");
     }
   }
@@ -237,7 +252,7 @@ final class EvaluationRun {
     }
     SearchSources sources =
         SearchSources.of(search, search.text.isPresent(), hasVector, () -> definition, "text");
-    if (!params.isLabelled()
+    if (measuresRecall()
         && sources != SearchSources.VECTOR
         && sources != SearchSources.HYBRID) {
       throw Checks.invalid(
@@ -247,9 +262,20 @@ final class EvaluationRun {
     return sources != SearchSources.TEXT && !hasVector;
   }
 
+  private boolean measuresRecall() {
+    return !params.isLabelled() && reference.isEmpty();
+  }
+
+  /** The ids that a query should find: its relevant ones, or the first of the reference. */
+  private List<String> wanted(int row) {
+    return reference
+        .map(given -> Measures.first(given.rankings().get(row), params.k))
+        .orElseGet(() -> List.copyOf(queries.get(row).relevant().keySet()));
+  }
+
   private int unknownIds() {
     List<String> ids =
-        queries.stream().flatMap(query -> query.relevant().keySet().stream()).distinct().toList();
+        IntStream.range(0, queries.size()).mapToObj(this::wanted).flatMap(List::stream).distinct().toList();
     ReadOptions options = params.read.options(call).at(consistency.asOf());
     return Lists.partition(ids, IDS_PER_READ).stream()
         .mapToInt(some ->
@@ -263,17 +289,16 @@ final class EvaluationRun {
   /** Variants that differ only in their effort share the query's {@code exact} hits. */
   private void measure(
       int row, Variant variant, Map<Map<String, Object>, List<QueryHit>> exact, Measures into) {
-    Map<String, Float> relevant = queries.get(row).relevant();
     if (!variant.rankings().isEmpty()) {
-      into.add(Measures.ndcg(row, variant.rankings().get(row), relevant, params.k), 0);
+      into.add(ranked(row, variant.rankings().get(row)), 0);
       return;
     }
     SearchParams search = about(row, variant, () -> search(row, variant));
     long started = System.nanoTime();
     List<QueryHit> hits = hits(row, variant, search);
     long nanos = System.nanoTime() - started;
-    if (params.isLabelled()) {
-      into.add(Measures.ndcg(row, Measures.ids(hits), relevant, params.k), nanos);
+    if (!measuresRecall()) {
+      into.add(ranked(row, Measures.ids(hits)), nanos);
       return;
     }
     var others = new HashMap<>(variant.options());
@@ -289,6 +314,12 @@ final class EvaluationRun {
                   "the exact search finds nothing for some queries; their recall counts as 1"));
     }
     into.add(Measures.recall(row, hits, wanted), nanos);
+  }
+
+  private Evaluation.Ranked ranked(int row, List<String> ids) {
+    return reference.isPresent()
+        ? Measures.overlap(row, Measures.first(ids, params.k), wanted(row))
+        : Measures.ndcg(row, ids, queries.get(row).relevant(), params.k);
   }
 
   private SearchParams search(int row, Variant variant) {

@@ -28,7 +28,7 @@ final class Measures {
 
   /** The nDCG at k. The gain of a record is its grade, as in trec_eval. */
   static Ranked ndcg(int query, List<String> ranking, Map<String, Float> relevant, int k) {
-    List<String> ids = ranking.stream().distinct().limit(k).toList();
+    List<String> ids = first(ranking, k);
     List<String> ideal =
         relevant.entrySet().stream()
             .sorted(
@@ -43,6 +43,18 @@ final class Measures {
         dcg(ids, relevant, k) / dcg(ideal, relevant, k),
         ids,
         ideal.stream().filter(id -> !found.contains(id)).limit(k).toList());
+  }
+
+  static List<String> first(List<String> ranking, int k) {
+    return ranking.stream().distinct().limit(k).toList();
+  }
+
+  /** The share of another ranking's ids that were found, in any order. */
+  static Ranked overlap(int query, List<String> ids, List<String> other) {
+    Set<String> found = Set.copyOf(ids);
+    List<String> missed = other.stream().filter(id -> !found.contains(id)).toList();
+    double value = other.isEmpty() ? 1 : (double) (other.size() - missed.size()) / other.size();
+    return new Ranked(query, value, ids, missed);
   }
 
   private static double dcg(List<String> ids, Map<String, Float> relevant, int k) {

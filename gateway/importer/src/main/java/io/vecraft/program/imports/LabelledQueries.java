@@ -2,6 +2,7 @@ package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -67,18 +68,20 @@ public final class LabelledQueries {
     return queries;
   }
 
-  /**
-   * A query may have an id for its author's use, and ids of records may be numbers, as in an
-   * import.
-   */
-  private static ObjectNode query(ObjectNode line) {
-    if (line.get("relevant") instanceof ArrayNode ids) {
+  /** The ids of records may be numbers, as in an import; the server takes only texts. */
+  public static void idsAsTexts(JsonNode list) {
+    if (list instanceof ArrayNode ids) {
       for (int i = 0; i < ids.size(); i++) {
         if (ids.get(i).isIntegralNumber()) {
           ids.set(i, ids.get(i).asText());
         }
       }
     }
+  }
+
+  /** A query may have an id for its author's use. */
+  private static ObjectNode query(ObjectNode line) {
+    idsAsTexts(line.path("relevant"));
     return line.remove(List.of("id", "_id"));
   }
 
