@@ -230,3 +230,27 @@ def test_a_folder_of_several_formats_gets_a_pattern(target: Target) -> None:
     hint = re.search(r"a pattern such as '(.*)'", target.refusal(folder))
     assert hint
     assert target.imported(hint[1]) == STORED
+
+
+def test_an_export_to_parquet_is_read_by_duckdb_and_imported_as_it_was(target: Target) -> None:
+    named = {"image": {"dimension": 3}, "terms": {"kind": "sparse"}}
+    source = target.new(dimension=3, vectors=named, text_fields=["text"], tenancy=True)
+    source.tenant("other").upsert([{"id": "x", "vector": A}])
+    rows = [
+        {"id": "a", "vector": A, "text": "Größe", "year": 1999, "vectors": {"terms": {7: 0.5}}},
+        {"id": "b", "metadata": {"metadata": '{"n": 1}'}, "vectors": {"image": B}},
+    ]
+    source.tenant("acme").upsert(rows)
+    file = target.directory / "acme.parquet"
+    source.tenant("acme").export(file)
+    columns = "id, vector, metadata->>'text', (vectors->'image')::FLOAT[]"
+    read = duckdb.read_parquet(str(file)).select(columns).order("id").fetchall()
+    assert read == [("a", A, "Größe", None), ("b", None, None, B)]
+    assert pq.read_table(file).num_rows == 2
+
+    copy = target.db.import_file(file, target.name(), tenant="acme")
+    before, after = (
+        {r.id: (r.vector, r.vectors, r.metadata) for r in each.tenant("acme").get(["a", "b", "x"])}
+        for each in (source, copy)
+    )
+    assert before == after and len(after) == 2

@@ -499,8 +499,9 @@ class Collection:
         vectors: bool = True,
         as_of: models.Moment | None = None,
     ) -> None:
-        """Writes the records of one instant as JSON lines, as ``vecraft export`` does.
+        """Writes the records of one instant, as ``vecraft export`` does.
 
+        The ending chooses the format: ``.parquet``, ``.jsonl``, ``.jsonl.gz`` or ``.jsonl.zst``.
         The definition goes into ``FILE.collection.json``. ``Database.import_file`` reads both.
         """
         options = {

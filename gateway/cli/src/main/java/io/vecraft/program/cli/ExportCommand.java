@@ -12,10 +12,13 @@ import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.AdvisedException;
 import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.imports.ExportCount;
+import io.vecraft.program.imports.ExportWriter;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.rest.ScrollPage;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +40,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     description = {
-      "Write the records of a collection, all of one instant, as JSON lines.",
+      "Write the records of a collection, all of one instant, as Parquet or JSON lines.",
       "Without --level it reads at level strong: every acknowledged write is included."
     })
 final class ExportCommand extends RecordsCommand {
@@ -53,8 +57,9 @@ final class ExportCommand extends RecordsCommand {
       arity = "0..1",
       paramLabel = "FILE",
       description =
-          "Where to; it appears when it is complete, with FILE.collection.json next to it, the"
-              + " definition of the collection. Default: standard output.")
+          "Where to: .parquet, .jsonl, .jsonl.gz or .jsonl.zst. It appears when it is complete, with"
+              + " the definition of the collection in FILE.collection.json and the number of records in"
+              + " FILE.count.json. Default: standard output.")
   Optional<Path> file = Optional.empty();
 
   @Option(names = "--filter", paramLabel = "FILTER", description = "Only what matches.")
@@ -111,12 +116,15 @@ final class ExportCommand extends RecordsCommand {
       Path target = file.get().toAbsolutePath();
       Path part = part(target);
       long count;
-      try (OutputStream stream = new BufferedOutputStream(Files.newOutputStream(part))) {
-        count = copy(api, selection, total, stream);
+      Consumer<String> warn = warning -> commandLine().getErr().println("warning: " + warning);
+      try (ExportWriter writer = ExportWriter.create(part, file.get(), warn)) {
+        count = copy(api, selection, total, writer::write);
       }
       Path beside = DefinitionFile.beside(target);
       Files.writeString(part(beside), definition.toPrettyString() + "\n");
+      Files.writeString(part(ExportCount.beside(target)), ExportCount.text(count));
       move(beside);
+      move(ExportCount.beside(target));
       move(target);
       commandLine()
           .getErr()
@@ -128,7 +136,7 @@ final class ExportCommand extends RecordsCommand {
               DefinitionFile.beside(file.get()));
     } else {
       OutputStream stream = new BufferedOutputStream(System.out);
-      long count = copy(api, selection, total, stream);
+      long count = copy(api, selection, total, stream::write);
       stream.flush();
       commandLine()
           .getErr()
@@ -159,7 +167,7 @@ final class ExportCommand extends RecordsCommand {
     Files.move(part(target), target, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private long copy(RestClient api, ObjectNode body, long total, OutputStream stream)
+  private long copy(RestClient api, ObjectNode body, long total, Lines lines)
       throws IOException {
     String path = RestClient.path(collection) + "/vectors/";
     body.put("limit", page);
@@ -171,7 +179,7 @@ final class ExportCommand extends RecordsCommand {
     try (Progress progress = Progress.onStandardError("records", OptionalLong.of(total))) {
       Optional<String> cursor;
       do {
-        Page read = copy(api.bytes(scroll(path, body)), stream);
+        Page read = copy(api.bytes(scroll(path, body)), lines);
         if (count == 0 && embeddingSince.isPresent()) {
           requireSameEmbedding(api);
         }
@@ -217,7 +225,7 @@ final class ExportCommand extends RecordsCommand {
   }
 
   /** Writes the records of a page one a line, each with the very bytes of the answer. */
-  private Page copy(byte[] answer, OutputStream stream) throws IOException {
+  private Page copy(byte[] answer, Lines lines) throws IOException {
     var records = new AtomicLong();
     Optional<String> cursor =
         ScrollPage.read(
@@ -232,11 +240,18 @@ final class ExportCommand extends RecordsCommand {
                 json.skipChildren();
               }
               int end = (int) json.currentLocation().getByteOffset();
-              stream.write(answer, start, end - 1 - start);
-              stream.write(hasVector || !marksMissing ? END : END_WITHOUT_VECTORS);
+              var line = new ByteArrayOutputStream(end - start + END_WITHOUT_VECTORS.length);
+              line.write(answer, start, end - 1 - start);
+              line.writeBytes(hasVector || !marksMissing ? END : END_WITHOUT_VECTORS);
+              lines.write(line.toByteArray());
               records.incrementAndGet();
             });
     return new Page(records.get(), cursor);
+  }
+
+  /** Takes the line of each record. */
+  private interface Lines {
+    void write(byte[] line) throws IOException;
   }
 
   /** What was read of a scroll; without a cursor it was the last page. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.imports.ExportCount;
 import io.vecraft.program.rest.FakeServer;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
@@ -20,6 +21,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +127,14 @@ class ImportCommandTest {
     assertThat(records(copy)).isEqualTo(records(file)).hasSize(records);
     assertThat(Files.readString(DefinitionFile.beside(copy)))
         .isEqualTo(Files.readString(DefinitionFile.beside(file)));
+
+    String other = directory + "/export." + List.of("jsonl.gz", "parquet", "jsonl.zst", "PARQUET").get(seed % 4);
+    assertThat(call("export", name, other)).as("%s", err).isZero();
+    assertThat(HexFormat.of().formatHex(Files.readAllBytes(Path.of(other)), 0, 2))
+        .isEqualTo(List.of("1f8b", "5041", "28b5", "5041").get(seed % 4));
+    assertThat(call("import", other, "--collection", name + "-other")).as("%s", err).isZero();
+    assertThat(call("export", name + "-other", copy.toString())).isZero();
+    assertThat(records(copy)).isEqualTo(records(file));
   }
 
   private static ObjectNode definition(Random random, int dimension) {
@@ -257,6 +267,28 @@ class ImportCommandTest {
     assertThat(call("evaluate", "old", queries.toString(), old, "-k=2", "--level=strong", "--at-least=0.8")).isEqualTo(ExitCodes.FAILURE);
     assertThat(out.toString()).contains("OVERLAP@2", "0.750");
     assertThat(err.toString()).contains("1 of the ranked ids have no record");
+  }
+
+  @Test
+  void aCutExportIsRefusedAndAnotherEndingIsWarnedOf(@TempDir Path directory) throws Exception {
+    Path source = Files.writeString(directory.resolve("whole.csv"), "id,vector\na,1 0\nb,0 1\nc,1 1\n");
+    assertThat(call("import", source.toString())).as("%s", err).isZero();
+    assertThat(call("export", "whole", source.toString())).isZero();
+    assertThat(err.toString()).contains("warning: " + source + " gets JSON lines");
+    assertThat(records(source)).hasSize(3);
+
+    Path folder = Files.createDirectory(directory.resolve("cut"));
+    Path file = folder.resolve("cut.jsonl");
+    assertThat(call("export", "whole", file.toString())).isZero();
+    assertThat(err.toString()).doesNotContain("warning");
+    Files.write(file, Files.readAllLines(file).subList(0, 2));
+    for (Path named : List.of(file, folder)) {
+      assertThat(call("import", named.toString())).isEqualTo(ExitCodes.FAILURE);
+      assertThat(err.toString()).contains("it has 2 of the 3 records", "delete " + ExportCount.beside(file));
+    }
+    assertThat(exists("cut")).isFalse();
+    Files.delete(ExportCount.beside(file));
+    assertThat(call("import", folder.toString())).as("%s", err).isZero();
   }
 
   @Test

@@ -243,6 +243,10 @@ class SearchImportTest {
     assertThat(run("import", exported, "--collection=" + name + "-copy")).doesNotContain("warning");
     assertThat(records(name + "-copy")).isEqualTo(before).hasSize(2);
     run("import", exported, "--collection=" + name + "-copy", "--verify");
+    String parquet = directory.resolve(name + "-parquet.parquet").toString();
+    run("export", name, parquet);
+    assertThat(run("import", parquet)).doesNotContain("warning");
+    assertThat(records(name + "-parquet")).isEqualTo(before);
     assertThat(DefinitionFile.of(api.get(RestClient.path(name + "-copy"))).toString())
         .isEqualTo(DefinitionFile.of(api.get(RestClient.path(name))).toString());
 
@@ -267,6 +271,10 @@ class SearchImportTest {
     assertThat(run("import", exported)).doesNotContain("warning");
     assertThat(records("long-copy")).isEqualTo(before);
     run("import", exported, "--verify");
+    String parquet = directory.resolve("long-parquet.parquet").toString();
+    run("export", "long", parquet);
+    assertThat(run("import", parquet)).doesNotContain("warning");
+    assertThat(records("long-parquet")).isEqualTo(before);
     for (String change :
         List.of("delete {'ids':['a']}", "patch {'id':'a','metadata':{'text':'other'}}")) {
       String[] call = json(change).split(" ");

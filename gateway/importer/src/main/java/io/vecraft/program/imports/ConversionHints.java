@@ -49,6 +49,10 @@ final class ConversionHints {
 
   private ConversionHints() {}
 
+  static boolean knows(String ending) {
+    return BY_ENDING.containsKey(ending);
+  }
+
   /**
    * The hint for a file, if its ending is that of such a format.
    *

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /** The formats that can be read. */
@@ -29,10 +31,8 @@ public enum ImportFormat {
    * @throws ImportException when neither does
    */
   public static ImportFormat of(Path file) {
-    String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
-    boolean packed = name.endsWith(".gz") || name.endsWith(".zst");
-    String unpacked = packed ? name.substring(0, name.lastIndexOf('.')) : name;
-    String ending = unpacked.substring(unpacked.lastIndexOf('.') + 1);
+    FileEnding name = FileEnding.of(file);
+    String ending = name.format();
     byte[] start = start(file);
     Optional<ImportFormat> binary = byMagic(file, start);
     if (binary.isPresent()) {
@@ -44,10 +44,10 @@ public enum ImportFormat {
     }
     return switch (ending) {
       case "fvecs", "npy", "npz", "parquet", "xlsx" -> {
-        if (packed) {
+        if (name.compression() != TextFile.Compression.NONE) {
           throw new ImportException(
               "%s: only text files are read compressed; %s"
-                  .formatted(file, ConversionHints.unpacking(file, name.endsWith(".gz") ? "gzip" : "zstd")));
+                  .formatted(file, ConversionHints.unpacking(file, name.compression().name().toLowerCase(Locale.ROOT))));
         }
         yield valueOf(ending.toUpperCase(Locale.ROOT));
       }
@@ -56,6 +56,13 @@ public enum ImportFormat {
       case "csv", "tsv", "tab" -> CSV;
       default -> byText(file, start);
     };
+  }
+
+  /** Whether an ending is that of a format other than JSON lines. */
+  static boolean namesOtherThanLines(String ending) {
+    return ConversionHints.knows(ending)
+        || Set.of("tsv", "tab", "pq", "avro", "xml", "yaml", "sql").contains(ending)
+        || Stream.of(values()).anyMatch(format -> format != JSONL && format.name().equalsIgnoreCase(ending));
   }
 
   private static byte[] start(Path file) {

@@ -41,7 +41,7 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
   private static final Pattern MARKER =
       Pattern.compile(
           "(?i)[._].*|(readme|license)(\\.txt)?|thumbs\\.db|desktop\\.ini|~\\$.*"
-              + "|.*(\\.md|\\.crc|\\.collection\\.json|_\\$folder\\$)");
+              + "|.*(\\.md|\\.crc|\\.(collection|count)\\.json|\\.part|_\\$folder\\$)");
 
   /** The folder of such a table also has the files of rows that were deleted or changed. */
   private static final Set<String> TABLE_LOGS = Set.of("_delta_log", ".hoodie");
@@ -77,6 +77,7 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
       for (Found found : expand(argument, leftOut)) {
         long bytes = Files.size(found.file());
         if (bytes == 0 || isMarker(found.file())) {
+          ExportCount.requireWhole(found.file(), 0);
           leftOut.add(String.valueOf(found.file().getFileName()));
         } else {
           ImportFormat its = format.orElseGet(() -> ImportFormat.of(found.file()));

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /** Makes records of the objects of a file. */
 final class JsonRecords {
-  private static final Set<String> EXPORTED =
+  static final Set<String> EXPORTED =
       Set.of("id", "version", "vector", TargetShape.VECTORS, "passages", "embed_later", "metadata");
 
   private final Path file;
@@ -93,10 +93,11 @@ final class JsonRecords {
 
   private ImportRecord toRecord(ObjectNode object, Optional<float[]> beside, Place place, String where) {
     if (isExported(object)) {
-      if (object.path("vector").isArray()
+      if (beside.isPresent()
+          || object.path("vector").isArray()
           || object.path(TargetShape.VECTORS).isObject()
           || options.shape().indexesOnly()) {
-        return exported(object, place, where);
+        return exported(object, beside, place, where);
       }
       object.remove(List.of("version", "embed_later"));
     }
@@ -145,12 +146,12 @@ final class JsonRecords {
   }
 
   /** The record as it was: whatever its metadata holds, it is taken for nothing else. */
-  private ImportRecord exported(ObjectNode object, Place place, String where) {
+  private ImportRecord exported(ObjectNode object, Optional<float[]> beside, Place place, String where) {
     return new ImportRecord(
         place,
         id(object.path("id")).orElseThrow(() -> noId(where)),
         false,
-        Optional.ofNullable(object.get("vector")).map(json -> vector(json, "vector", where)),
+        beside.or(() -> Optional.ofNullable(object.get("vector")).map(json -> vector(json, "vector", where))),
         object.has("embed_later")
             ? options
                 .shape()

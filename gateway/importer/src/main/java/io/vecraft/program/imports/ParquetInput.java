@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
  * A Parquet file that is read in small pieces. The library would map it, so that the memory of the
@@ -20,17 +22,23 @@ final class ParquetInput implements InputFile {
   /** The JDK copies each read through a native buffer of its size, which the thread keeps. */
   private static final int READ_BYTES = 256 << 10;
 
-  static {
-    READ_AHEAD.forEach((name, value) ->
-        System.getProperties().putIfAbsent("hardwood.internal." + name, value.toString()));
-  }
+  /** The library logs which instructions it uses; held here so that its level stays. */
+  private static final Logger LIBRARY = Logger.getLogger("dev.hardwood");
 
   private final Path file;
   private final FileChannel channel;
 
   ParquetInput(Path file) throws IOException {
+    configureLibrary();
     this.file = file;
     this.channel = FileChannel.open(file);
+  }
+
+  /** Must be called before the library is first used. */
+  static void configureLibrary() {
+    LIBRARY.setLevel(Level.WARNING);
+    READ_AHEAD.forEach((name, value) ->
+        System.getProperties().putIfAbsent("hardwood.internal." + name, value.toString()));
   }
 
   @Override

@@ -18,21 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a Parquet file. */
 final class ParquetReader implements RecordReader {
   private static final String RECOMPRESS = "save it with df.to_parquet(FILE, compression='gzip')";
-
-  /** The library logs which instructions it uses; held here so that its level stays. */
-  private static final Logger LIBRARY = Logger.getLogger("dev.hardwood");
-
-  static {
-    LIBRARY.setLevel(Level.WARNING);
-  }
 
   private final Path file;
   private final ParquetFileReader parquet;
@@ -46,6 +37,7 @@ final class ParquetReader implements RecordReader {
   private final List<String> notices = new ArrayList<>();
   private final JsonRecords records;
   private final long count;
+  private final boolean isExport;
   private @Nullable RowReader rows;
   private long row;
 
@@ -73,6 +65,7 @@ final class ParquetReader implements RecordReader {
       refuseCompression();
       fields = parquet.getFileSchema().getRootNode().children();
       names = fields.stream().map(SchemaNode::name).toList();
+      isExport = ExportedParquet.hasColumns(names);
       count = parquet.getFileMetaData().numRows();
       List<String> lists = lists(_ -> true);
       Optional<String> named =
@@ -265,7 +258,11 @@ final class ParquetReader implements RecordReader {
     }
     try {
       RowReader values = nextRow();
-      Row read = records.row(object(values), vector(values), Place.row(row));
+      ObjectNode object = object(values);
+      if (isExport) {
+        ExportedParquet.parseTexts(object);
+      }
+      Row read = records.row(object, vector(values), Place.row(row));
       row++;
       return Optional.of(read);
     } catch (ImportException e) {

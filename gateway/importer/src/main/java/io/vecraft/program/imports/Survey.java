@@ -59,6 +59,9 @@ public final class Survey {
     List<ObjectNode> fields = FolderFields.of(input, options, notices::add);
     for (int i = 0; i < files.size(); i++) {
       Path path = input.parts().get(i).path();
+      if (files.get(i).outline().rows() < limit) {
+        ExportCount.requireWhole(path, files.get(i).outline().rows());
+      }
       String name = files.size() == 1 ? "" : path.toString();
       parts.add(new FileSource.Part(path, name, files.get(i), fields.get(i)));
     }

@@ -2,6 +2,7 @@ package io.vecraft.program.rest;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -20,7 +21,6 @@ public final class ScrollPage {
   public static Optional<String> read(byte[] answer, RecordReader records) throws IOException {
     Optional<String> cursor = Optional.empty();
     try (JsonParser json = RestClient.JSON.createParser(answer)) {
-      json.enable(JsonParser.Feature.USE_FAST_DOUBLE_PARSER);
       json.nextToken();
       for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
         JsonToken value = json.nextToken();
@@ -38,8 +38,25 @@ public final class ScrollPage {
     return cursor;
   }
 
-  /** The numbers of the array at whose start the parser is. */
-  public static float[] floats(JsonParser json) throws IOException {
+  /** A record, with its default vector apart from its other fields. */
+  public record Stored(ObjectNode fields, Optional<float[]> vector) {}
+
+  /** Builds the record at whose start the parser is. */
+  public static Stored stored(JsonParser json) throws IOException {
+    json.enable(JsonParser.Feature.USE_FAST_DOUBLE_PARSER);
+    ObjectNode fields = RestClient.object();
+    Optional<float[]> vector = Optional.empty();
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      if (json.nextToken() == JsonToken.START_ARRAY && name.equals("vector")) {
+        vector = Optional.of(floats(json));
+      } else {
+        fields.set(name, RestClient.JSON.readTree(json));
+      }
+    }
+    return new Stored(fields, vector);
+  }
+
+  private static float[] floats(JsonParser json) throws IOException {
     float[] numbers = new float[64];
     int count = 0;
     while (json.nextToken() != JsonToken.END_ARRAY) {

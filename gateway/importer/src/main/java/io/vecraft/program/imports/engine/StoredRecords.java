@@ -1,7 +1,5 @@
 package io.vecraft.program.imports.engine;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.imports.ImportRecord;
@@ -34,24 +32,16 @@ final class StoredRecords {
             RestClient.Call.of("POST", RestClient.path(collection) + "/vectors/" + call)
                 .body(body)
                 .header("X-Consistency-Level", "strong"));
-    return ScrollPage.read(answer, json -> each.accept(record(json)));
+    return ScrollPage.read(answer, json -> each.accept(record(ScrollPage.stored(json))));
   }
 
-  private static ImportRecord record(JsonParser json) throws IOException {
-    ObjectNode fields = RestClient.object();
-    Optional<float[]> vector = Optional.empty();
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-      if (json.nextToken() == JsonToken.START_ARRAY && name.equals("vector")) {
-        vector = Optional.of(ScrollPage.floats(json));
-      } else {
-        fields.set(name, RestClient.JSON.readTree(json));
-      }
-    }
+  private static ImportRecord record(ScrollPage.Stored stored) throws IOException {
+    ObjectNode fields = stored.fields();
     return new ImportRecord(
         NOWHERE,
         fields.path("id").asText(),
         false,
-        vector,
+        stored.vector(),
         Optional.empty(),
         RestClient.JSON.writeValueAsBytes(fields.withObjectProperty("metadata")),
         Optional.ofNullable(fields.get("vectors")).map(JsonNode::toString),
