@@ -1,0 +1,104 @@
+"""Large imports resume as a whole, and their memory is bounded. Run with -s to see their costs."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from collections.abc import Callable
+
+import numpy as np
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+
+from program import LAUNCHER, Program, Server, until
+
+pytestmark = pytest.mark.last_tier
+
+DIMENSION = 256
+PARTS, ROWS = 200, 5_000
+COLLECTION = "/v1/collections/parts"
+
+
+def table(first: int, rows: int) -> pa.Table:
+    # Embeddings lie near a space of few dimensions, which decides the cost of their index.
+    directions = np.random.default_rng(0).standard_normal((16, DIMENSION), "f4")
+    numbers = np.random.default_rng(first + 1).standard_normal((rows, 16), "f4") @ directions
+    vectors = pa.FixedSizeListArray.from_arrays(numbers.ravel(), DIMENSION)
+    return pa.table({"id": np.arange(first, first + rows), "embedding": vectors})
+
+
+def run_import(
+    program: Program, server: Server, *arguments: object, kill: Callable[[], bool] | None = None
+) -> str:
+    """Returns what it has printed. Its memory must stay under 1 GiB."""
+    log = program.directory / "import.log"
+    command = [LAUNCHER, "import", *map(str, arguments), "--endpoint", server.endpoint]
+    # The peak of a child includes that of the process that starts it, so a small one does.
+    measure = (
+        "import os, sys; print(os.spawnvp(os.P_NOWAIT, sys.argv[1], sys.argv[1:]), flush=True)"
+    )
+    measure += "; _, status, used = os.wait3(0); print(status, used.ru_utime + used.ru_stime, used.ru_maxrss)"
+    with (
+        log.open("w") as errors,
+        subprocess.Popen(
+            [sys.executable, "-c", measure, "sh", "-c", 'exec "$@" >&2', "-", *command],
+            env=program.environment(),
+            stdout=subprocess.PIPE,
+            stderr=errors,
+            text=True,
+        ) as parent,
+    ):
+        assert parent.stdout
+        importer = int(parent.stdout.readline())
+        if kill:
+            try:
+                until(kill, "the progress of the import")
+            finally:
+                os.kill(importer, 9)
+        status, seconds, peak = parent.stdout.read().split()
+    megabytes = int(peak) >> (20 if sys.platform == "darwin" else 10)
+    print(
+        f"import {' '.join(map(str, arguments[1:]))}: {float(seconds):.1f} s of processor time, {megabytes} MiB"
+    )
+    assert int(status) == (9 if kill else 0), log.read_text()
+    assert megabytes < 1_024
+    return log.read_text()
+
+
+def test_a_folder_of_a_million_vectors_is_killed_twice_and_verified(program: Program) -> None:
+    folder = program.directory / "parts"
+    for part in range(PARTS):
+        file = folder / f"year={2000 + part % 10}" / f"part-{part}.parquet"
+        file.parent.mkdir(parents=True, exist_ok=True)
+        pq.write_table(table(part * ROWS, ROWS), file, use_dictionary=False)
+    server = program.serve("--data", "data")
+
+    def has_saved(records: int) -> Callable[[], bool]:
+        states = program.directory / ".state/vecraft/imports"
+        return lambda: any(
+            json.loads(state.read_text())["acknowledged"] >= records
+            for state in states.glob("*.json")
+        )
+
+    assert "200 files have 1,000,000 rows" in run_import(
+        program, server, folder, kill=has_saved(100_000)
+    )
+    assert "Resuming at record" in run_import(program, server, folder, kill=has_saved(300_000))
+    assert "it holds 1,000,000" in run_import(program, server, folder)
+    page = server.call("POST", f"{COLLECTION}/vectors/count", {"filters": "year = 2003"})
+    assert page["count"] == PARTS * ROWS // 10
+    assert "1,000,000 equal, 0 missing" in run_import(program, server, folder, "--verify")
+
+
+def test_a_row_group_of_two_gibibytes_is_read(program: Program) -> None:
+    # The ids repeat, so that the server has little to store.
+    part = table(0, 100_000).set_column(0, "id", pa.array(np.arange(100_000) % 10))
+    whole = pa.concat_tables([part] * 22)
+    file = program.directory / "parts.parquet"
+    pq.write_table(whole, file, row_group_size=len(whole), use_dictionary=False, compression="none")
+    assert pq.ParquetFile(file).metadata.row_group(0).total_byte_size > 2 << 30
+    server = program.serve("--data", "data")
+    assert "it holds 10." in run_import(program, server, file)
