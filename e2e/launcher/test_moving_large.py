@@ -21,6 +21,14 @@ DIMENSION = 256
 PARTS, ROWS = 200, 5_000
 COLLECTION = "/v1/collections/parts"
 
+# The peak memory of a child includes that of the process that starts it, so a small one does.
+MEASURE = """
+import os, sys
+print(os.spawnvp(os.P_NOWAIT, sys.argv[1], sys.argv[1:]), flush=True)
+_, status, used = os.wait3(0)
+print(status, used.ru_utime + used.ru_stime, used.ru_maxrss)
+"""
+
 
 def table(first: int, rows: int) -> pa.Table:
     # Embeddings lie near a space of few dimensions, which decides the cost of their index.
@@ -36,15 +44,10 @@ def run_import(
     """Returns what it has printed. Its memory must stay under 1 GiB."""
     log = program.directory / "import.log"
     command = [LAUNCHER, "import", *map(str, arguments), "--endpoint", server.endpoint]
-    # The peak of a child includes that of the process that starts it, so a small one does.
-    measure = (
-        "import os, sys; print(os.spawnvp(os.P_NOWAIT, sys.argv[1], sys.argv[1:]), flush=True)"
-    )
-    measure += "; _, status, used = os.wait3(0); print(status, used.ru_utime + used.ru_stime, used.ru_maxrss)"
     with (
         log.open("w") as errors,
         subprocess.Popen(
-            [sys.executable, "-c", measure, "sh", "-c", 'exec "$@" >&2', "-", *command],
+            [sys.executable, "-c", MEASURE, "sh", "-c", 'exec "$@" >&2', "-", *command],
             env=program.environment(),
             stdout=subprocess.PIPE,
             stderr=errors,
@@ -60,9 +63,7 @@ def run_import(
                 os.kill(importer, 9)
         status, seconds, peak = parent.stdout.read().split()
     megabytes = int(peak) >> (20 if sys.platform == "darwin" else 10)
-    print(
-        f"import {' '.join(map(str, arguments[1:]))}: {float(seconds):.1f} s of processor time, {megabytes} MiB"
-    )
+    print("import", *arguments[1:], f"took {float(seconds):.1f} s of a core and {megabytes} MiB")
     assert int(status) == (9 if kill else 0), log.read_text()
     assert megabytes < 1_024
     return log.read_text()

@@ -24,14 +24,16 @@ SYSTEMS = {
 from qdrant_client import QdrantClient, models as m
 db = QdrantClient(path="qdrant-data")
 db.create_collection("books", m.VectorParams(size=8, distance="Cosine"))
-db.upsert("books", [m.PointStruct(id=r["id"], vector=r["vector"], payload={"year": r["year"]}) for r in rows])
+points = [m.PointStruct(id=r["id"], vector=r["vector"], payload={"year": r["year"]}) for r in rows]
+db.upsert("books", points)
 search = lambda q: [(p.id, p.score) for p in db.query_points("books", q, limit=10).points]
 """,
     "Chroma": """
 import chromadb
 settings = chromadb.Settings(anonymized_telemetry=False)
 db = chromadb.PersistentClient("chroma-data", settings).create_collection("books")
-db.add([str(r["id"]) for r in rows], [r["vector"] for r in rows], [{"year": r["year"]} for r in rows])
+ids = [str(r["id"]) for r in rows]
+db.add(ids, [r["vector"] for r in rows], [{"year": r["year"]} for r in rows])
 def search(q):
     found = db.query([q], n_results=10)
     return zip(found["ids"][0], found["distances"][0])
@@ -62,7 +64,8 @@ FILL = """
 import json
 rows, queries = json.load(open("given.json"))
 {}
-json.dump([[(str(id), float(score)) for id, score in search(q)] for q in queries], open("found.json", "w"))
+with open("found.json", "w") as file:
+    json.dump([[(str(id), float(score)) for id, score in search(q)] for q in queries], file)
 """
 
 RANDOM = np.random.default_rng(1)
