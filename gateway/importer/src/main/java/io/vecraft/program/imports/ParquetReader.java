@@ -8,6 +8,7 @@ import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.RowReader;
 import dev.hardwood.row.PqList;
+import dev.hardwood.schema.ColumnProjection;
 import dev.hardwood.schema.SchemaNode;
 import java.io.EOFException;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class ParquetReader implements RecordReader {
   private final long count;
   private final boolean isExport;
   private @Nullable RowReader rows;
+  private @Nullable FloatLists floats;
   private long row;
 
   /** Reads the footer, and rows only if no column of lists or numbers is plainly the vector. */
@@ -51,12 +53,19 @@ final class ParquetReader implements RecordReader {
       List<String> notices = new ArrayList<>(columns.notices());
       notices.addAll(reader.notices);
       return new RecordFile(
-          new Outline(reader.count, reader.ids(), columns.isPresent(), Map.of(), notices, columns.others().passedOver()),
+          new Outline(
+              reader.count,
+              reader.ids(),
+              columns.isPresent(),
+              Map.of(),
+              notices,
+              columns.others().passedOver()),
           () -> new ParquetReader(file, options, columns));
     }
   }
 
-  private ParquetReader(Path file, ImportOptions options, VectorColumns columns) throws IOException {
+  private ParquetReader(Path file, ImportOptions options, VectorColumns columns)
+      throws IOException {
     this.file = file;
     this.options = options;
     this.records = JsonRecords.ofRows(file, options, columns);
@@ -72,13 +81,17 @@ final class ParquetReader implements RecordReader {
           FieldNames.find(lists, options.vectorField())
               .or(() -> FieldNames.usualVector(lists, options));
       Optional<String> asked = new NestedField(options.vectorField()).column(names);
-      boolean isNested = asked.filter(name -> !name.equalsIgnoreCase(options.vectorField())).isPresent();
+      boolean isNested =
+          asked.filter(name -> !name.equalsIgnoreCase(options.vectorField())).isPresent();
       dimensions =
           named.isPresent() || isNested || !options.shape().hasVector()
               ? Optional.empty()
               : DimensionColumns.find(names);
       // A column with a name of vectors may hold them as text, which only its values show.
-      boolean mayBeOther = dimensions.isEmpty() && asked.isEmpty() && FieldNames.usualVector(names, options).isEmpty();
+      boolean mayBeOther =
+          dimensions.isEmpty()
+              && asked.isEmpty()
+              && FieldNames.usualVector(names, options).isEmpty();
       vector =
           named.or(() ->
               mayBeOther
@@ -106,7 +119,8 @@ final class ParquetReader implements RecordReader {
   private IdSource ids() {
     Optional<String> name = new NestedField(options.idField()).column(names);
     if (name.isEmpty()) {
-      boolean isIndex = index.filter(range -> range.name().equalsIgnoreCase(options.idField())).isPresent();
+      boolean isIndex =
+          index.filter(range -> range.name().equalsIgnoreCase(options.idField())).isPresent();
       return isIndex ? IdSource.GIVEN : IdSource.ROW_NUMBERS;
     }
     boolean isFull =
@@ -114,7 +128,9 @@ final class ParquetReader implements RecordReader {
             && parquet.getFileMetaData().rowGroups().stream()
                 .filter(group -> group.numRows() > 0)
                 .map(group -> group.columns().get(leaf.columnIndex()).metaData().statistics())
-                .allMatch(known -> leaf.maxDefinitionLevel() == 0 || (known != null && Long.valueOf(0).equals(known.nullCount())));
+                .allMatch(known ->
+                    leaf.maxDefinitionLevel() == 0
+                        || (known != null && Long.valueOf(0).equals(known.nullCount())));
     return isFull ? IdSource.GIVEN : IdSource.MIXED;
   }
 
@@ -123,7 +139,9 @@ final class ParquetReader implements RecordReader {
     List<String> open =
         IntStream.of(metadata)
             .mapToObj(fields::get)
-            .filter(field -> !(field instanceof SchemaNode.PrimitiveNode leaf) || leaf.type() == PhysicalType.BYTE_ARRAY)
+            .filter(field ->
+                !(field instanceof SchemaNode.PrimitiveNode leaf)
+                    || leaf.type() == PhysicalType.BYTE_ARRAY)
             .map(SchemaNode::name)
             .toList();
     var sample = new VectorColumns.Sample(options);
@@ -274,7 +292,7 @@ final class ParquetReader implements RecordReader {
 
   private RowReader nextRow() throws IOException {
     if (rows == null) {
-      rows = parquet.rowReader();
+      rows = start();
     }
     if (!rows.hasNext()) {
       throw new EOFException();
@@ -283,14 +301,32 @@ final class ParquetReader implements RecordReader {
     return rows;
   }
 
+  /** The library names the columns of a projection by paths, so one with a dot needs all read. */
+  private RowReader start() throws IOException {
+    Optional<SchemaNode.PrimitiveNode> leaf =
+        vector.map(name -> fields.get(names.indexOf(name))).flatMap(FloatLists::leafOf);
+    List<String> others = IntStream.of(metadata).mapToObj(names::get).toList();
+    if (leaf.isEmpty()
+        || others.isEmpty()
+        || names.stream().anyMatch(name -> name.contains(".") || name.isBlank())) {
+      return parquet.rowReader();
+    }
+    floats = new FloatLists(parquet, leaf.get());
+    return parquet
+        .buildRowReader()
+        .projection(ColumnProjection.columns(others.toArray(String[]::new)))
+        .build();
+  }
+
   private ObjectNode object(RowReader rows) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     index.ifPresent(range -> object.put(range.name(), range.at(row)));
-    for (int column : metadata) {
+    for (int i = 0; i < metadata.length; i++) {
+      int column = metadata[i];
+      int at = floats == null ? column : i;
       try {
         JsonNode value =
-            ParquetValues.json(
-                rows.isNull(column) ? null : rows.getValue(column), fields.get(column));
+            ParquetValues.json(rows.isNull(at) ? null : rows.getValue(at), fields.get(column));
         if (!value.isNull()) {
           object.set(names.get(column), value);
         }
@@ -308,7 +344,10 @@ final class ParquetReader implements RecordReader {
         && dimensions.filter(found -> found.columns().contains(column)).isEmpty();
   }
 
-  private Optional<float[]> vector(RowReader rows) {
+  private Optional<float[]> vector(RowReader rows) throws IOException {
+    if (floats != null) {
+      return floats.next();
+    }
     if (dimensions.isPresent()) {
       List<Integer> columns = dimensions.get().columns();
       float[] numbers = new float[columns.size()];
@@ -348,6 +387,9 @@ final class ParquetReader implements RecordReader {
   public void close() throws IOException {
     if (rows != null) {
       rows.close();
+    }
+    if (floats != null) {
+      floats.close();
     }
     parquet.close();
   }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 
 /** Records as the JSON of an upsert. */
@@ -45,7 +46,7 @@ final class UpsertBody {
   }
 
   private static byte[] json(ImportRecord record, boolean packed) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 10);
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256 + 6 * record.dimension());
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
       json.writeStartObject();
       json.writeStringField("id", record.id());
@@ -54,7 +55,10 @@ final class UpsertBody {
           json.writeStringField("text", record.text().get());
         }
       } else if (packed) {
-        json.writeBinaryField("vector", littleEndian(record.vector().get()));
+        // The JDK's encoder is several times as fast as Jackson's.
+        byte[] base64 = Base64.getEncoder().encode(littleEndian(record.vector().get()));
+        json.writeFieldName("vector");
+        json.writeRawUTF8String(base64, 0, base64.length);
       } else {
         json.writeArrayFieldStart("vector");
         for (float value : record.vector().get()) {
