@@ -77,7 +77,8 @@ final class EvaluateCommand extends RecordsCommand {
     ObjectNode body = RestClient.object().put("k", k);
     if (variants.isPresent()) {
       body.set("variants", TreeArgument.list(variants.get(), "--variants"));
-      body.path("variants").forEach(variant -> variant.path("rankings").forEach(LabelledQueries::idsAsTexts));
+      body.path("variants")
+          .forEach(variant -> variant.path("rankings").forEach(LabelledQueries::idsAsTexts));
     }
     if (queries.isPresent()) {
       body.set("queries", LabelledQueries.read(queries.get()));

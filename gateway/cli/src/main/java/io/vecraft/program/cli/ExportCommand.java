@@ -167,8 +167,7 @@ final class ExportCommand extends RecordsCommand {
     Files.move(part(target), target, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private long copy(RestClient api, ObjectNode body, long total, Lines lines)
-      throws IOException {
+  private long copy(RestClient api, ObjectNode body, long total, Lines lines) throws IOException {
     String path = RestClient.path(collection) + "/vectors/";
     body.put("limit", page);
     body.putArray("include").add("metadata");

@@ -127,14 +127,19 @@ final class ImportCommand extends RecordsCommand {
     String name = collection.orElseGet(() -> ImportFile.collectionName(file.path()));
     Optional<ObjectNode> exported = DefinitionFile.find(file.input().paths());
     var console = new ImportConsole(commandLine().getErr());
-    var stated = duplicates.map(given -> FileImport.Duplicates.valueOf(given.name())).orElse(FileImport.Duplicates.UNSTATED);
-    var settings = new FileImport.Settings(batch, concurrency, stated, restart, !noWait, embedTexts);
+    var stated =
+        duplicates
+            .map(given -> FileImport.Duplicates.valueOf(given.name()))
+            .orElse(FileImport.Duplicates.UNSTATED);
+    var settings =
+        new FileImport.Settings(batch, concurrency, stated, restart, !noWait, embedTexts);
     if (verify) {
       var report = new VerificationReport(out, connection.json);
       var verification = new FileVerification(api, file, name, settings, console);
       return report.finish(name, verification.run(wanted, exported, report), console.err());
     }
-    FileImport.Result done = new FileImport(api, file, name, settings, console).run(wanted, exported);
+    FileImport.Result done =
+        new FileImport(api, file, name, settings, console).run(wanted, exported);
     report(out, name, api.tenant(), done, Vecraft.secondsSince(began));
     return ExitCodes.OK;
   }
@@ -142,8 +147,13 @@ final class ImportCommand extends RecordsCommand {
   /** Adds the number of the bad rows, and the first of them. */
   static void putRejected(ObjectNode result, Rejections rejected) {
     ArrayNode rows = result.put("rejected", rejected.count()).putArray("rejected_rows");
-    rejected.first().forEach(row ->
-        rows.addObject().put("place", row.place()).put("id", row.id().orElse(null)).put("reason", row.reason()));
+    rejected
+        .first()
+        .forEach(row ->
+            rows.addObject()
+                .put("place", row.place())
+                .put("id", row.id().orElse(null))
+                .put("reason", row.reason()));
   }
 
   static void printLeftOut(Output out, FileImport.Findings skipped, Rejections rejected) {

@@ -37,14 +37,16 @@ final class ReadFileOptions {
       names = "--id-field",
       defaultValue = "id",
       paramLabel = "FIELD",
-      description = "Field or column of the id, or its path, such as doc._id; without one, ids are row numbers. Default: id.")
+      description =
+          "Field or column of the id, or its path, such as doc._id; without one, ids are row numbers. Default: id.")
   String idField = "id";
 
   @Option(
       names = "--vector-field",
       defaultValue = "vector",
       paramLabel = "FIELD",
-      description = "Field or column of the vector, or its path, such as data[0].embedding. Default: vector.")
+      description =
+          "Field or column of the vector, or its path, such as data[0].embedding. Default: vector.")
   String vectorField = "vector";
 
   @Option(
@@ -92,7 +94,8 @@ final class ReadFileOptions {
 
   @Option(
       names = "--skip-empty",
-      description = "Leave out records that have neither a vector nor a text that can be embedded or searched.")
+      description =
+          "Leave out records that have neither a vector nor a text that can be embedded or searched.")
   boolean skipEmpty;
 
   @Option(
@@ -118,7 +121,8 @@ final class ReadFileOptions {
       }
     }
     ImportOptions options = options();
-    return new ImportFile(InputFiles.find(arguments.stream().map(TypedText::path).toList(), format), options, limit);
+    return new ImportFile(
+        InputFiles.find(arguments.stream().map(TypedText::path).toList(), format), options, limit);
   }
 
   private ImportOptions options() {

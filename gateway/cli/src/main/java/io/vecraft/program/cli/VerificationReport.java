@@ -42,7 +42,8 @@ final class VerificationReport implements Consumer<Difference> {
           found.place().map(place -> " (" + place + ")").orElse(""),
           found.parts().isEmpty() ? "" : ": " + String.join(", ", found.parts()));
     } else if (count <= IN_JSON_MAX) {
-      ObjectNode one = differences.addObject().put("kind", name(found.kind())).put("id", found.id());
+      ObjectNode one =
+          differences.addObject().put("kind", name(found.kind())).put("id", found.id());
       found.place().ifPresent(place -> one.put("place", place.toString()));
       found.parts().forEach(one.withArrayProperty("parts")::add);
     }
@@ -53,11 +54,14 @@ final class VerificationReport implements Consumer<Difference> {
     String sums =
         String.format(Locale.ROOT, "%,d equal, ", done.equal())
             + Stream.of(Kind.values())
-                .map(kind -> String.format(Locale.ROOT, "%,d %s", counts.getOrDefault(kind, 0L), name(kind)))
+                .map(kind ->
+                    String.format(Locale.ROOT, "%,d %s", counts.getOrDefault(kind, 0L), name(kind)))
                 .collect(Collectors.joining(", "));
     if (json) {
-      ObjectNode result = RestClient.object().put("collection", collection).put("equal", done.equal());
-      Stream.of(Kind.values()).forEach(kind -> result.put(name(kind), counts.getOrDefault(kind, 0L)));
+      ObjectNode result =
+          RestClient.object().put("collection", collection).put("equal", done.equal());
+      Stream.of(Kind.values())
+          .forEach(kind -> result.put(name(kind), counts.getOrDefault(kind, 0L)));
       result.set("differences", differences);
       result.put("duplicates", done.duplicates()).put("skipped", done.skipped().count());
       ImportCommand.putRejected(result, done.rejected());

@@ -120,7 +120,9 @@ class ImportCommandTest {
     assertThat(call("import", file.toString(), "--collection", name + "-copy"))
         .as("%s", err)
         .isZero();
-    assertThat(call("import", file.toString(), "--collection", name + "-copy", "--verify")).as("%s%s", out, err).isZero();
+    assertThat(call("import", file.toString(), "--collection", name + "-copy", "--verify"))
+        .as("%s%s", out, err)
+        .isZero();
     Path copy = directory.resolve("copy.jsonl");
     assertThat(call("export", name + "-copy", copy.toString(), "--level=strong")).isZero();
 
@@ -128,7 +130,10 @@ class ImportCommandTest {
     assertThat(Files.readString(DefinitionFile.beside(copy)))
         .isEqualTo(Files.readString(DefinitionFile.beside(file)));
 
-    String other = directory + "/export." + List.of("jsonl.gz", "parquet", "jsonl.zst", "PARQUET").get(seed % 4);
+    String other =
+        directory
+            + "/export."
+            + List.of("jsonl.gz", "parquet", "jsonl.zst", "PARQUET").get(seed % 4);
     assertThat(call("export", name, other)).as("%s", err).isZero();
     assertThat(HexFormat.of().formatHex(Files.readAllBytes(Path.of(other)), 0, 2))
         .isEqualTo(List.of("1f8b", "5041", "28b5", "5041").get(seed % 4));
@@ -205,14 +210,21 @@ class ImportCommandTest {
   @Test
   void aVerificationListsEveryDifferenceAndWritesNothing(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("proof.jsonl");
-    String line = "{'id':'%s','vector':[%s],'terms':{'indices':[%s],'values':[%s]},'text':'%s','n':%s}\n".replace('\'', '"');
+    String line =
+        "{'id':'%s','vector':[%s],'terms':{'indices':[%s],'values':[%s]},'text':'%s','n':%s}\n"
+            .replace('\'', '"');
     String same = line.formatted("same", "0.1,-0.0", "7,2", "0.1,3", "a", "1.0");
     Files.writeString(
         file,
-        same + Stream.of("v", "s", "t", "m", "more").map(id -> line.formatted(id, "1,2", "1", "1", "a", 1)).collect(Collectors.joining()));
+        same
+            + Stream.of("v", "s", "t", "m", "more")
+                .map(id -> line.formatted(id, "1,2", "1", "1", "a", 1))
+                .collect(Collectors.joining()));
     assertThat(call("import", file.toString(), "--verify")).isEqualTo(ExitCodes.NOT_FOUND);
     assertThat(exists("proof")).isFalse();
-    assertThat(call("import", file.toString(), "--vectors={\"terms\":{\"kind\":\"sparse\"}}")).as("%s", err).isZero();
+    assertThat(call("import", file.toString(), "--vectors={\"terms\":{\"kind\":\"sparse\"}}"))
+        .as("%s", err)
+        .isZero();
     assertThat(call("import", file.toString(), "--verify", "--batch=2")).as("%s", out).isZero();
     assertThat(out.toString()).contains("6 equal, 0 missing, 0 different, 0 additional");
 
@@ -226,7 +238,8 @@ class ImportCommandTest {
             + line.formatted("m", "1,2", "1", "1", "a", "\"1\"")
             + line.formatted("new", "1,2", "1", "1", "a", 1));
     for (int twice = 0; twice < 2; twice++) {
-      assertThat(call("import", file.toString(), "--verify", "--schema=x=bool")).isEqualTo(ExitCodes.FAILURE);
+      assertThat(call("import", file.toString(), "--verify", "--schema=x=bool"))
+          .isEqualTo(ExitCodes.FAILURE);
       assertThat(out.toString().lines())
           .containsExactlyInAnyOrder(
               "different   v (line 3): vector",
@@ -248,30 +261,55 @@ class ImportCommandTest {
   @Test
   void whatTheCollectionAddsToARecordIsNoDifference(@TempDir Path directory) throws Exception {
     Path file = Files.writeString(directory.resolve("added.csv"), "body,n\nred shoes,1.50\nhat,\n");
-    assertThat(call("collection", "create", "added", "--embedding=hashing", "--ttl=field=a.end,default_s=3600")).isZero();
+    assertThat(
+            call(
+                "collection",
+                "create",
+                "added",
+                "--embedding=hashing",
+                "--ttl=field=a.end,default_s=3600"))
+        .isZero();
     assertThat(call("import", file.toString(), "--text-field=body")).as("%s", err).isZero();
     assertThat(call("import", file.toString(), "--text-field=body")).as("%s", err).isZero();
-    assertThat(call("import", file.toString(), "--text-field=body", "--verify")).as("%s", out).isZero();
+    assertThat(call("import", file.toString(), "--text-field=body", "--verify"))
+        .as("%s", out)
+        .isZero();
   }
 
   @Test
   void theRankingsOfAnotherSystemNeedNoLabels(@TempDir Path directory) throws Exception {
-    Path file = Files.writeString(directory.resolve("old.csv"), "id,text,vector\n1,red,1 0\n2,red hat,1 1\n3,hat,0 1\n");
+    Path file =
+        Files.writeString(
+            directory.resolve("old.csv"), "id,text,vector\n1,red,1 0\n2,red hat,1 1\n3,hat,0 1\n");
     assertThat(call("import", file.toString(), "--text-fields=text")).as("%s", err).isZero();
-    Path queries = Files.writeString(directory.resolve("q.jsonl"), "{\"vector\":[1,0]}\n{\"text\":\"hat\"}\n");
+    Path queries =
+        Files.writeString(directory.resolve("q.jsonl"), "{\"vector\":[1,0]}\n{\"text\":\"hat\"}\n");
     String old = "--variants={\"name\":\"old\",\"rankings\":[[2,1,3],[3,\"gone\"]]}";
-    assertThat(call("evaluate", "old", queries.toString(), old, "-k=2", "--level=strong", "--json")).as("%s", err).isZero();
+    assertThat(call("evaluate", "old", queries.toString(), old, "-k=2", "--level=strong", "--json"))
+        .as("%s", err)
+        .isZero();
     JsonNode answer = RestClient.JSON.readTree(out.toString());
-    assertThat(answer.at("/variants/1/values").valueStream().map(JsonNode::asDouble)).containsExactly(1.0, 0.5);
+    assertThat(answer.at("/variants/1/values").valueStream().map(JsonNode::asDouble))
+        .containsExactly(1.0, 0.5);
     assertThat(answer.at("/variants/1/worst/0/missed")).hasToString("[\"gone\"]");
-    assertThat(call("evaluate", "old", queries.toString(), old, "-k=2", "--level=strong", "--at-least=0.8")).isEqualTo(ExitCodes.FAILURE);
+    assertThat(
+            call(
+                "evaluate",
+                "old",
+                queries.toString(),
+                old,
+                "-k=2",
+                "--level=strong",
+                "--at-least=0.8"))
+        .isEqualTo(ExitCodes.FAILURE);
     assertThat(out.toString()).contains("OVERLAP@2", "0.750");
     assertThat(err.toString()).contains("1 of the ranked ids have no record");
   }
 
   @Test
   void aCutExportIsRefusedAndAnotherEndingIsWarnedOf(@TempDir Path directory) throws Exception {
-    Path source = Files.writeString(directory.resolve("whole.csv"), "id,vector\na,1 0\nb,0 1\nc,1 1\n");
+    Path source =
+        Files.writeString(directory.resolve("whole.csv"), "id,vector\na,1 0\nb,0 1\nc,1 1\n");
     assertThat(call("import", source.toString())).as("%s", err).isZero();
     assertThat(call("export", "whole", source.toString())).isZero();
     assertThat(err.toString()).contains("warning: " + source + " gets JSON lines");
@@ -284,7 +322,8 @@ class ImportCommandTest {
     Files.write(file, Files.readAllLines(file).subList(0, 2));
     for (Path named : List.of(file, folder)) {
       assertThat(call("import", named.toString())).isEqualTo(ExitCodes.FAILURE);
-      assertThat(err.toString()).contains("it has 2 of the 3 records", "delete " + ExportCount.beside(file));
+      assertThat(err.toString())
+          .contains("it has 2 of the 3 records", "delete " + ExportCount.beside(file));
     }
     assertThat(exists("cut")).isFalse();
     Files.delete(ExportCount.beside(file));
@@ -427,12 +466,16 @@ class ImportCommandTest {
     assertThat(err.toString()).contains("The ids are row numbers", "--id-field");
     assertThat(call("import", one.toString(), "--collection=parts")).as("repeated").isZero();
     assertThat(call("import", two.toString(), "--collection=parts")).isEqualTo(ExitCodes.FAILURE);
-    assertThat(err.toString()).contains("replace other records of parts", "--id-field sku", "--id-prefix");
+    assertThat(err.toString())
+        .contains("replace other records of parts", "--id-field sku", "--id-prefix");
     assertThat(call("get", "parts", "0", "--json", "--level=strong")).isZero();
-    assertThat(RestClient.JSON.readTree(out.toString()).at("/metadata/sku").asText()).isEqualTo("A");
+    assertThat(RestClient.JSON.readTree(out.toString()).at("/metadata/sku").asText())
+        .isEqualTo("A");
     assertThat(call("import", two.toString(), "--collection=parts", "--duplicates=last")).isZero();
     assertThat(out.toString()).contains("it holds 2.");
-    assertThat(call("import", one.toString(), "--collection=parts")).as("half of it is stored").isZero();
+    assertThat(call("import", one.toString(), "--collection=parts"))
+        .as("half of it is stored")
+        .isZero();
     assertThat(err.toString()).contains("warning: row numbers replace other records of parts");
     assertThat(call("import", two.toString(), "--collection=parts", "--id-prefix=two-")).isZero();
     assertThat(err.toString()).doesNotContain("replace other");

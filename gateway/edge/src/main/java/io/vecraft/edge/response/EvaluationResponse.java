@@ -52,7 +52,11 @@ public final class EvaluationResponse {
       Found.table(
           "EvaluateAnswer",
           new ResponseTable<Evaluation>()
-              .field("metric", TEXT.about("ndcg with labels; without, overlap if a variant has rankings, otherwise recall"), Evaluation::metric)
+              .field(
+                  "metric",
+                  TEXT.about(
+                      "ndcg with labels; without, overlap if a variant has rankings, otherwise recall"),
+                  Evaluation::metric)
               .field(
                   "unknown_ids",
                   COUNT.about("Relevant ids without a visible record"),

@@ -69,7 +69,9 @@ final class EvaluationRun {
   private final List<StoredRecord> sample;
   private final List<Query> queries;
 
-  /** Without labels, the first rankings that were given: the other variants are compared with them. */
+  /**
+   * Without labels, the first rankings that were given: the other variants are compared with them.
+   */
   private final Optional<Variant> reference;
 
   /** By whether they are of the standby embedding, and by text. */
@@ -252,9 +254,7 @@ final class EvaluationRun {
     }
     SearchSources sources =
         SearchSources.of(search, search.text.isPresent(), hasVector, () -> definition, "text");
-    if (measuresRecall()
-        && sources != SearchSources.VECTOR
-        && sources != SearchSources.HYBRID) {
+    if (measuresRecall() && sources != SearchSources.VECTOR && sources != SearchSources.HYBRID) {
       throw Checks.invalid(
           "a search by words is always exact, so it has no recall to measure; give each query its relevant ids",
           "relevant");
@@ -275,7 +275,11 @@ final class EvaluationRun {
 
   private int unknownIds() {
     List<String> ids =
-        IntStream.range(0, queries.size()).mapToObj(this::wanted).flatMap(List::stream).distinct().toList();
+        IntStream.range(0, queries.size())
+            .mapToObj(this::wanted)
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
     ReadOptions options = params.read.options(call).at(consistency.asOf());
     return Lists.partition(ids, IDS_PER_READ).stream()
         .mapToInt(some ->

@@ -32,7 +32,8 @@ final class ConversionHints {
           Map.entry("h5", HDF5),
           Map.entry("hdf5", HDF5),
           Map.entry("pt", CONVERT + "np.save('x.npy', torch.load(FILE).numpy())"),
-          Map.entry("safetensors", CONVERT + "np.savez('x.npz', **safetensors.numpy.load_file(FILE))"),
+          Map.entry(
+              "safetensors", CONVERT + "np.savez('x.npz', **safetensors.numpy.load_file(FILE))"),
           Map.entry("pdf", TEXTS),
           Map.entry("docx", TEXTS),
           Map.entry("pptx", TEXTS),
@@ -60,7 +61,8 @@ final class ConversionHints {
    */
   static Optional<String> of(Path file, String ending, byte[] start) {
     // Arrow has a format for files, which begins with its name, and one for streams.
-    if (ending.equals("arrow") && !new String(start, StandardCharsets.ISO_8859_1).startsWith("ARROW1")) {
+    if (ending.equals("arrow")
+        && !new String(start, StandardCharsets.ISO_8859_1).startsWith("ARROW1")) {
       return Optional.of(
           Files.exists(file.resolveSibling("state.json"))
               ? naming(SAVED_DATASET, Objects.requireNonNullElse(file.getParent(), Path.of(".")))
@@ -77,6 +79,7 @@ final class ConversionHints {
   private static String naming(String hint, Path file) {
     String text = file.toString();
     return hint.replace(
-        "FILE", hint.startsWith(UNPACK) ? "'" + text.replace("'", "'\\''") + "'" : PythonText.quoted(text));
+        "FILE",
+        hint.startsWith(UNPACK) ? "'" + text.replace("'", "'\\''") + "'" : PythonText.quoted(text));
   }
 }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An export as Parquet. It has a column for each field of an exported line; those whose form differs
- * between records hold JSON text.
+ * An export as Parquet. It has a column for each field of an exported line; those whose form
+ * differs between records hold JSON text.
  */
 final class ExportedParquet implements ExportWriter {
   private static final List<String> TEXTS = List.of("id", "version");
@@ -37,15 +37,22 @@ final class ExportedParquet implements ExportWriter {
     ParquetInput.configureLibrary();
     FileSchema.Builder schema = FileSchema.builder("record");
     for (String name : TEXTS) {
-      schema.addColumn(name, PhysicalType.BYTE_ARRAY, RepetitionType.REQUIRED, LogicalType.string());
+      schema.addColumn(
+          name, PhysicalType.BYTE_ARRAY, RepetitionType.REQUIRED, LogicalType.string());
     }
-    schema.list(VECTOR, RepetitionType.OPTIONAL, element -> element.primitive(PhysicalType.FLOAT, RepetitionType.REQUIRED));
+    schema.list(
+        VECTOR,
+        RepetitionType.OPTIONAL,
+        element -> element.primitive(PhysicalType.FLOAT, RepetitionType.REQUIRED));
     for (String name : JSON) {
       schema.addColumn(name, PhysicalType.BYTE_ARRAY, RepetitionType.OPTIONAL, LogicalType.json());
     }
     schema.addColumn(EMBED_LATER, PhysicalType.BOOLEAN, RepetitionType.OPTIONAL);
     WriterConfig config =
-        WriterConfig.builder().codec(CompressionCodec.ZSTD).rowGroupBufferTargetBytes(ROW_GROUP_BYTES).build();
+        WriterConfig.builder()
+            .codec(CompressionCodec.ZSTD)
+            .rowGroupBufferTargetBytes(ROW_GROUP_BYTES)
+            .build();
     writer = ParquetFileWriter.create(OutputFile.of(file), schema.build(), config);
     rows = writer.rowWriter();
   }
@@ -72,19 +79,25 @@ final class ExportedParquet implements ExportWriter {
       record = ScrollPage.stored(json);
     }
     rows.writeRow(row -> {
-      record.vector().ifPresent(numbers ->
-          row.setList(VECTOR, list -> {
-            for (float number : numbers) {
-              list.addFloat(number);
+      record
+          .vector()
+          .ifPresent(numbers ->
+              row.setList(
+                  VECTOR,
+                  list -> {
+                    for (float number : numbers) {
+                      list.addFloat(number);
+                    }
+                  }));
+      record
+          .fields()
+          .forEachEntry((name, value) -> {
+            if (name.equals(EMBED_LATER)) {
+              row.setBoolean(name, value.asBoolean());
+            } else {
+              row.setString(name, TEXTS.contains(name) ? value.asText() : value.toString());
             }
-          }));
-      record.fields().forEachEntry((name, value) -> {
-        if (name.equals(EMBED_LATER)) {
-          row.setBoolean(name, value.asBoolean());
-        } else {
-          row.setString(name, TEXTS.contains(name) ? value.asText() : value.toString());
-        }
-      });
+          });
     });
   }
 

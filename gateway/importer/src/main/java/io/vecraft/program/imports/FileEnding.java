@@ -18,7 +18,8 @@ record FileEnding(String format, TextFile.Compression compression) {
           default -> TextFile.Compression.NONE;
         };
     boolean isPacked = compression != TextFile.Compression.NONE;
-    return new FileEnding(last(isPacked ? name.substring(0, name.lastIndexOf('.')) : name), compression);
+    return new FileEnding(
+        last(isPacked ? name.substring(0, name.lastIndexOf('.')) : name), compression);
   }
 
   private static String last(String name) {

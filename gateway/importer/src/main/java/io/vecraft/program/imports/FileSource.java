@@ -152,12 +152,11 @@ final class FileSource implements RecordSource {
     if (isEmpty && rules.options().skipEmpty()) {
       skip(place);
     } else if (rules.options().skipBadRows()) {
-      String reason = message.replaceFirst("^" + Pattern.quote(where(given.place())) + "[:,]? ", "");
+      String reason =
+          message.replaceFirst("^" + Pattern.quote(where(given.place())) + "[:,]? ", "");
       rejected.accept(new RejectedRow(place.toString(), given.id(), reason));
     } else {
-      throw isEmpty
-          ? fault
-          : new ImportException(message + SKIP_HINT, fault);
+      throw isEmpty ? fault : new ImportException(message + SKIP_HINT, fault);
     }
   }
 

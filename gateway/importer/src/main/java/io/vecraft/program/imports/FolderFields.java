@@ -38,7 +38,8 @@ final class FolderFields {
       notices.accept("The folders give the fields %s.".formatted(FieldNames.list(scans.keySet())));
     }
     Cells values = new Cells(new Times(options.dateFormat()));
-    List<ObjectNode> all = Stream.generate(JsonNodeFactory.instance::objectNode).limit(cells.size()).toList();
+    List<ObjectNode> all =
+        Stream.generate(JsonNodeFactory.instance::objectNode).limit(cells.size()).toList();
     scans.forEach((name, scan) -> {
       Optional<FieldType> type =
           Optional.ofNullable(options.types().get(name))

@@ -40,14 +40,18 @@ public enum ImportFormat {
     }
     Optional<String> hint = ConversionHints.of(file, ending, start);
     if (hint.isPresent()) {
-      throw new ImportException("%s: .%s files cannot be read; %s".formatted(file, ending, hint.get()));
+      throw new ImportException(
+          "%s: .%s files cannot be read; %s".formatted(file, ending, hint.get()));
     }
     return switch (ending) {
       case "fvecs", "npy", "npz", "parquet", "xlsx" -> {
         if (name.compression() != TextFile.Compression.NONE) {
           throw new ImportException(
               "%s: only text files are read compressed; %s"
-                  .formatted(file, ConversionHints.unpacking(file, name.compression().name().toLowerCase(Locale.ROOT))));
+                  .formatted(
+                      file,
+                      ConversionHints.unpacking(
+                          file, name.compression().name().toLowerCase(Locale.ROOT))));
         }
         yield valueOf(ending.toUpperCase(Locale.ROOT));
       }
@@ -62,7 +66,8 @@ public enum ImportFormat {
   static boolean namesOtherThanLines(String ending) {
     return ConversionHints.knows(ending)
         || Set.of("tsv", "tab", "pq", "avro", "xml", "yaml", "sql").contains(ending)
-        || Stream.of(values()).anyMatch(format -> format != JSONL && format.name().equalsIgnoreCase(ending));
+        || Stream.of(values())
+            .anyMatch(format -> format != JSONL && format.name().equalsIgnoreCase(ending));
   }
 
   private static byte[] start(Path file) {

@@ -108,7 +108,18 @@ public record ImportOptions(
   private ImportOptions with(
       Optional<String> text, Map<String, FieldType> declared, boolean skips, TargetShape target) {
     return new ImportOptions(
-        idField, vectorField, text, idPrefix, declared, encoding, separator, dateFormat, skipEmpty, metadataField, skips, target);
+        idField,
+        vectorField,
+        text,
+        idPrefix,
+        declared,
+        encoding,
+        separator,
+        dateFormat,
+        skipEmpty,
+        metadataField,
+        skips,
+        target);
   }
 
   /** Without the shape and later defaults, so that an import of an earlier release is resumed. */

@@ -39,7 +39,16 @@ public record ImportRecord(
       Optional<float[]> vector,
       Optional<String> text,
       byte[] metadataJson) {
-    this(place, id, isNumbered, vector, text, metadataJson, Optional.empty(), Optional.empty(), List.of());
+    this(
+        place,
+        id,
+        isNumbered,
+        vector,
+        text,
+        metadataJson,
+        Optional.empty(),
+        Optional.empty(),
+        List.of());
   }
 
   /** Of its default vector; 0 without one. */
@@ -58,28 +67,56 @@ public record ImportRecord(
 
   /** The same with other metadata. */
   public ImportRecord withMetadata(byte[] json) {
-    return new ImportRecord(place, id, isNumbered, vector, text, json, vectorsJson, passagesJson, warnings);
+    return new ImportRecord(
+        place, id, isNumbered, vector, text, json, vectorsJson, passagesJson, warnings);
   }
 
   /** The same with a text to embed in place of its vector. */
   public ImportRecord embedding(String given) {
     return new ImportRecord(
-        place, id, isNumbered, Optional.empty(), Optional.of(given), metadataJson, vectorsJson, Optional.empty(), warnings);
+        place,
+        id,
+        isNumbered,
+        Optional.empty(),
+        Optional.of(given),
+        metadataJson,
+        vectorsJson,
+        Optional.empty(),
+        warnings);
   }
 
   public ImportRecord withWarning(String warning) {
     List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
-    return new ImportRecord(place, id, isNumbered, vector, text, metadataJson, vectorsJson, passagesJson, all);
+    return new ImportRecord(
+        place, id, isNumbered, vector, text, metadataJson, vectorsJson, passagesJson, all);
   }
 
   /** The same with nothing to embed, and so without a default vector if it has none. */
   ImportRecord withoutText() {
     Optional<String> named = Optional.of(vectorsJson.orElse("{}"));
-    return new ImportRecord(place, id, isNumbered, vector, Optional.empty(), metadataJson, named, passagesJson, warnings);
+    return new ImportRecord(
+        place,
+        id,
+        isNumbered,
+        vector,
+        Optional.empty(),
+        metadataJson,
+        named,
+        passagesJson,
+        warnings);
   }
 
   /** The same as a record of a whole import. */
   ImportRecord at(Place inImport, String finalId) {
-    return new ImportRecord(inImport, finalId, isNumbered, vector, text, metadataJson, vectorsJson, passagesJson, warnings);
+    return new ImportRecord(
+        inImport,
+        finalId,
+        isNumbered,
+        vector,
+        text,
+        metadataJson,
+        vectorsJson,
+        passagesJson,
+        warnings);
   }
 }

@@ -92,7 +92,9 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
     if (parts.isEmpty()) {
       Path first = arguments.getFirst();
       throw new UsageException(
-          first + (Files.isDirectory(first) ? " is a folder without" : " names no") + " files of records");
+          first
+              + (Files.isDirectory(first) ? " is a folder without" : " names no")
+              + " files of records");
     }
     List<String> notices =
         leftOut.isEmpty()
@@ -158,7 +160,10 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
               .anyMatch(names -> matcher.matches(relative.subpath(0, names)));
         };
     int depth = pattern.toString().contains("**") ? Integer.MAX_VALUE : pattern.getNameCount();
-    return below(root, folder -> root.relativize(folder).getNameCount() < depth || matches.test(folder), leftOut)
+    return below(
+            root,
+            folder -> root.relativize(folder).getNameCount() < depth || matches.test(folder),
+            leftOut)
         .stream()
         .filter(found -> matches.test(found.file()))
         .toList();
@@ -203,14 +208,17 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
         });
     Map<Found, String> order = new HashMap<>();
     files.forEach(found -> order.put(found, padded(found.file())));
-    files.sort(Comparator.comparing((Found found) -> order.getOrDefault(found, "")).thenComparing(Found::file));
+    files.sort(
+        Comparator.comparing((Found found) -> order.getOrDefault(found, ""))
+            .thenComparing(Found::file));
     return files;
   }
 
   private static String padded(Path file) {
     return DIGITS
         .matcher(file.toString())
-        .replaceAll(digits -> "0".repeat(Math.max(0, 20 - digits.group().length())) + digits.group());
+        .replaceAll(
+            digits -> "0".repeat(Math.max(0, 20 - digits.group().length())) + digits.group());
   }
 
   private static boolean isMarker(Path file) {
@@ -231,7 +239,9 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
           "%s has files of several formats, such as %s; name those to import with a pattern such as %s"
               .formatted(
                   folder,
-                  examples.values().stream().map(Path::toString).collect(Collectors.joining(" and ")),
+                  examples.values().stream()
+                      .map(Path::toString)
+                      .collect(Collectors.joining(" and ")),
                   ShellWords.quoted(folder.resolve("**").resolve(ending).toString())));
     }
   }
@@ -240,7 +250,9 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
   private static List<String> folders(Found found) {
     Path root = absolute(found.root());
     List<String> folders = new ArrayList<>();
-    for (Path folder = absolute(found.file()).getParent(); folder != null; folder = folder.getParent()) {
+    for (Path folder = absolute(found.file()).getParent();
+        folder != null;
+        folder = folder.getParent()) {
       if (FolderFields.isField(folder)) {
         folders.addFirst(String.valueOf(folder.getFileName()));
       } else if (root.startsWith(folder)) {

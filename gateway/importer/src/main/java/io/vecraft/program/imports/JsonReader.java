@@ -87,7 +87,8 @@ final class JsonReader implements RecordReader {
   private record Item(Place place, ObjectNode object, Optional<ImportException> fault) {}
 
   /**
-   * Reads the file once, without converting its vectors, to count its objects and find their fields.
+   * Reads the file once, without converting its vectors, to count its objects and find their
+   * fields.
    *
    * @param checked takes how much of the file has been read
    */
@@ -96,7 +97,10 @@ final class JsonReader implements RecordReader {
     TextFile text = new TextFile(file, options, false);
     NestedField id = new NestedField(options.idField());
     var sample = new VectorColumns.Sample(options);
-    long most = options.skipEmpty() || options.skipBadRows() ? Long.MAX_VALUE : Math.max(limit, SCAN_ROWS_MIN);
+    long most =
+        options.skipEmpty() || options.skipBadRows()
+            ? Long.MAX_VALUE
+            : Math.max(limit, SCAN_ROWS_MIN);
     long rows = 0;
     long objects = 0;
     long withId = 0;
@@ -119,11 +123,18 @@ final class JsonReader implements RecordReader {
     notices.addAll(columns.notices());
     text.notice().ifPresent(notices::add);
     return new RecordFile(
-        new Outline(rows, IdSource.of(withId, objects), columns.isPresent(), Map.of(), notices, columns.others().passedOver()),
+        new Outline(
+            rows,
+            IdSource.of(withId, objects),
+            columns.isPresent(),
+            Map.of(),
+            notices,
+            columns.others().passedOver()),
         () -> new JsonReader(file, options, text, columns, false));
   }
 
-  private JsonReader(Path file, ImportOptions options, TextFile text, VectorColumns columns, boolean skims)
+  private JsonReader(
+      Path file, ImportOptions options, TextFile text, VectorColumns columns, boolean skims)
       throws IOException {
     this.file = file;
     this.options = options;

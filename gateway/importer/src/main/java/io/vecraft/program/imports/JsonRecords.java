@@ -88,10 +88,12 @@ final class JsonRecords {
     return new RecordReader.Row(
         place,
         idField.get(object).flatMap(JsonRecords::id),
-        () -> toRecord(object, beside.map(numbers -> Vectors.checked(numbers, where)), place, where));
+        () ->
+            toRecord(object, beside.map(numbers -> Vectors.checked(numbers, where)), place, where));
   }
 
-  private ImportRecord toRecord(ObjectNode object, Optional<float[]> beside, Place place, String where) {
+  private ImportRecord toRecord(
+      ObjectNode object, Optional<float[]> beside, Place place, String where) {
     if (isExported(object)) {
       if (beside.isPresent()
           || object.path("vector").isArray()
@@ -113,7 +115,9 @@ final class JsonRecords {
     Optional<String> text =
         vector.isPresent()
             ? Optional.empty()
-            : outerText.or(() -> textField.flatMap(field -> field.get(object))).flatMap(json -> text(json, where));
+            : outerText
+                .or(() -> textField.flatMap(field -> field.get(object)))
+                .flatMap(json -> text(json, where));
     if (vector.isEmpty()
         && text.isEmpty()
         && named.isEmpty()
@@ -146,12 +150,14 @@ final class JsonRecords {
   }
 
   /** The record as it was: whatever its metadata holds, it is taken for nothing else. */
-  private ImportRecord exported(ObjectNode object, Optional<float[]> beside, Place place, String where) {
+  private ImportRecord exported(
+      ObjectNode object, Optional<float[]> beside, Place place, String where) {
     return new ImportRecord(
         place,
         id(object.path("id")).orElseThrow(() -> noId(where)),
         false,
-        beside.or(() -> Optional.ofNullable(object.get("vector")).map(json -> vector(json, "vector", where))),
+        beside.or(() ->
+            Optional.ofNullable(object.get("vector")).map(json -> vector(json, "vector", where))),
         object.has("embed_later")
             ? options
                 .shape()
@@ -174,7 +180,9 @@ final class JsonRecords {
   }
 
   private Optional<String> takeId(ObjectNode object, String where) {
-    if (isJson && object.path(options.idField()).isObject() && id(object.path(options.idField())).isEmpty()) {
+    if (isJson
+        && object.path(options.idField()).isObject()
+        && id(object.path(options.idField())).isEmpty()) {
       throw new ImportException(where + " is not a record" + hint(object));
     }
     Optional<JsonNode> given = idField.take(object);
@@ -278,7 +286,10 @@ final class JsonRecords {
     }
     if (!json.isArray() || json.isEmpty()) {
       throw new ImportException(
-          where + ": field " + field + " is not an array of numbers"
+          where
+              + ": field "
+              + field
+              + " is not an array of numbers"
               + (json.isTextual() ? ", nor base64 of little-endian 32-bit floats" : ""));
     }
     return numbers(json, where);
@@ -302,7 +313,8 @@ final class JsonRecords {
         || size > Vectors.DIMENSION_MAX
         || indices.size() != sparse.path("values").size()
         || indices.valueStream().anyMatch(index -> index.asInt(-1) < 0 || index.asInt() >= size)) {
-      throw new ImportException(where + ": the size, indices and values of the sparse vector disagree");
+      throw new ImportException(
+          where + ": the size, indices and values of the sparse vector disagree");
     }
     float[] vector = new float[size];
     float[] values = indices.isEmpty() ? new float[0] : numbers(sparse.path("values"), where);
@@ -343,14 +355,17 @@ final class JsonRecords {
       if (field.getValue().isArray() && field.getValue().path(0).isObject()) {
         return Optional.of(
             ": the records seem to be in its field %s; take them out with jq -c %s"
-                .formatted(Vectors.shortened(field.getKey()), ShellWords.quoted(jqItems(field.getKey()))));
+                .formatted(
+                    Vectors.shortened(field.getKey()), ShellWords.quoted(jqItems(field.getKey()))));
       }
     }
     return Optional.empty();
   }
 
   private static String jqItems(String field) {
-    return "." + (field.matches("[A-Za-z_]\\w*") ? field : TextNode.valueOf(field).toString()) + "[]";
+    return "."
+        + (field.matches("[A-Za-z_]\\w*") ? field : TextNode.valueOf(field).toString())
+        + "[]";
   }
 
   private static String fields(ObjectNode object) {

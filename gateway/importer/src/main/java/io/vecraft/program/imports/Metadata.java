@@ -142,8 +142,8 @@ final class Metadata {
         String time =
             times
                 .read(value.textValue())
-                .orElseThrow(() ->
-Cells.refused(where, name, value.textValue(), FieldType.DATETIME));
+                .orElseThrow(
+                    () -> Cells.refused(where, name, value.textValue(), FieldType.DATETIME));
         metadata.set(name, TextNode.valueOf(time));
       }
     }

@@ -95,9 +95,16 @@ final class NpzReader implements RecordReader {
 
   static RecordFile scan(Path file, ImportOptions options) throws IOException {
     try (NpzReader reader = new NpzReader(file, options)) {
-      IdSource source = reader.columns.containsKey(options.idField()) ? IdSource.GIVEN : IdSource.ROW_NUMBERS;
+      IdSource source =
+          reader.columns.containsKey(options.idField()) ? IdSource.GIVEN : IdSource.ROW_NUMBERS;
       return new RecordFile(
-          new Outline(reader.rows, source, reader.vectors.isPresent(), Map.of(), reader.notices, Optional.empty()),
+          new Outline(
+              reader.rows,
+              source,
+              reader.vectors.isPresent(),
+              Map.of(),
+              reader.notices,
+              Optional.empty()),
           () -> new NpzReader(file, options));
     }
   }

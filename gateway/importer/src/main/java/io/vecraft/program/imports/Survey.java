@@ -75,7 +75,8 @@ public final class Survey {
     long done = 0;
     for (InputFiles.Part part : input.parts()) {
       long before = done;
-      files.add(scan(part, options, share -> checked.accept((before + share * part.bytes()) / all)));
+      files.add(
+          scan(part, options, share -> checked.accept((before + share * part.bytes()) / all)));
       done += part.bytes();
       checked.accept(done / all);
     }
@@ -162,12 +163,7 @@ public final class Survey {
               .formatted(options.vectorField()));
     }
     if (parts.size() > 1) {
-      notices.add(
-          String.format(
-              Locale.ROOT,
-              "%,d files have %,d rows.",
-              parts.size(),
-              rows()));
+      notices.add(String.format(Locale.ROOT, "%,d files have %,d rows.", parts.size(), rows()));
     }
   }
 

@@ -38,7 +38,8 @@ record TableColumns(
    * @throws ImportException when there are neither vectors nor texts, or two columns of one name
    */
   static TableColumns find(
-      TableInput table, TableHeader header, List<TableInput.Row> rows, ImportOptions options) throws IOException {
+      TableInput table, TableHeader header, List<TableInput.Row> rows, ImportOptions options)
+      throws IOException {
     String where = table.name() + ": " + table.place(header.number());
     List<String> names = header.names();
     refuseTwice(names, where);
@@ -116,7 +117,8 @@ record TableColumns(
     text.ifPresent(holders::add);
     dimensions.ifPresent(found -> holders.addAll(found.columns()));
     return vector.stream().allMatch(column -> isNoVector(row.cell(column)))
-        && holders.stream().allMatch(column -> ColumnScan.isMissing(row.cell(column), Optional.empty()));
+        && holders.stream()
+            .allMatch(column -> ColumnScan.isMissing(row.cell(column), Optional.empty()));
   }
 
   static boolean isNoVector(String cell) {
@@ -125,7 +127,9 @@ record TableColumns(
 
   /** Without a header, the ids would silently become metadata, and row numbers the ids. */
   private static void requirePositions(List<String> names, String where, ImportOptions options) {
-    if (names.size() > 1 && !names.contains(options.idField()) && !names.contains(options.vectorField())) {
+    if (names.size() > 1
+        && !names.contains(options.idField())
+        && !names.contains(options.vectorField())) {
       throw new ImportException(
           where
               + " holds a vector, so the file has no header. Write it with one, in PostgreSQL with"
@@ -197,18 +201,25 @@ record TableColumns(
 
   /** A column with a usual name of vectors, or else the only one that holds arrays of numbers. */
   private static OptionalInt usualVector(
-      TableInput table, TableHeader header, List<TableInput.Row> rows, ImportOptions options, List<String> notices)
+      TableInput table,
+      TableHeader header,
+      List<TableInput.Row> rows,
+      ImportOptions options,
+      List<String> notices)
       throws IOException {
     List<String> names = header.names();
     Optional<TableInput.Row> first = rows.stream().filter(header::isAbove).findFirst();
     Optional<Integer> named = FieldNames.usualVector(names, options).map(names::indexOf);
-    if (named.filter(column -> looksLikeVector(first.map(row -> row.cell(column)).orElse(""))).isPresent()) {
+    if (named
+        .filter(column -> looksLikeVector(first.map(row -> row.cell(column)).orElse("")))
+        .isPresent()) {
       return OptionalInt.of(named.get());
     }
     List<String> values = firstValues(table, header);
     if (named.isPresent()) {
       String value = values.get(named.get());
-      if ((looksLikeVector(value) || Vectors.isEncoded(value)) && !OtherVectors.prefersText(names, options)) {
+      if ((looksLikeVector(value) || Vectors.isEncoded(value))
+          && !OtherVectors.prefersText(names, options)) {
         return OptionalInt.of(named.get());
       }
       if (Vectors.mayBeEncoded(value)) {
@@ -216,19 +227,26 @@ record TableColumns(
         return OptionalInt.empty();
       }
     }
-    List<Integer> arrays = arrays(names, first.map(TableInput.Row::cells).orElse(List.of()), options);
+    List<Integer> arrays =
+        arrays(names, first.map(TableInput.Row::cells).orElse(List.of()), options);
     if (arrays.size() == 1) {
       return OptionalInt.of(arrays.getFirst());
     }
     // Next to a text, a column with gaps may be coordinates or tags, and the user decides.
-    OtherVectors others = OtherVectors.of(arrays(names, values, options).stream().map(names::get).toList(), names, options);
+    OtherVectors others =
+        OtherVectors.of(
+            arrays(names, values, options).stream().map(names::get).toList(), names, options);
     others.notice().ifPresent(notices::add);
-    return others.taken().filter(_ -> DimensionColumns.find(names).isEmpty()).stream().mapToInt(names::indexOf).findFirst();
+    return others.taken().filter(_ -> DimensionColumns.find(names).isEmpty()).stream()
+        .mapToInt(names::indexOf)
+        .findFirst();
   }
 
-  private static List<Integer> arrays(List<String> names, List<String> cells, ImportOptions options) {
+  private static List<Integer> arrays(
+      List<String> names, List<String> cells, ImportOptions options) {
     return IntStream.range(0, Math.min(cells.size(), names.size()))
-        .filter(i -> options.shape().mayBeDefault(names.get(i)) && Vectors.isArrayText(cells.get(i)))
+        .filter(
+            i -> options.shape().mayBeDefault(names.get(i)) && Vectors.isArrayText(cells.get(i)))
         .boxed()
         .toList();
   }

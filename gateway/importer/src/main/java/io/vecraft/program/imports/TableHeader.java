@@ -25,8 +25,10 @@ record TableHeader(long number, List<String> names, boolean isKnown, boolean isM
     for (int column = 0; column < width; column++) {
       if (header.isDataIn(column, rows)) {
         int needed = column + 1;
-        TableInput.Row first = rows.stream().filter(row -> row.cells().size() >= needed).findFirst().orElseThrow();
-        List<String> names = IntStream.rangeClosed(1, first.cells().size()).mapToObj(n -> "column" + n).toList();
+        TableInput.Row first =
+            rows.stream().filter(row -> row.cells().size() >= needed).findFirst().orElseThrow();
+        List<String> names =
+            IntStream.rangeClosed(1, first.cells().size()).mapToObj(n -> "column" + n).toList();
         return new TableHeader(first.number(), names, true, true);
       }
     }

@@ -35,7 +35,8 @@ final class TableReader implements RecordReader {
    * @param limit faults after so many records are not reported
    * @param checked takes how much of the table has been checked
    */
-  static RecordFile scan(TableInput.Opener input, ImportOptions options, long limit, DoubleConsumer checked)
+  static RecordFile scan(
+      TableInput.Opener input, ImportOptions options, long limit, DoubleConsumer checked)
       throws IOException {
     try (TableInput table = input.open()) {
       List<TableInput.Row> first = firstRows(table, limit);
@@ -46,7 +47,8 @@ final class TableReader implements RecordReader {
       TableHeader header = TableHeader.find(first, options);
       if (header.number() > first.getFirst().number()) {
         notices.add(
-            (header.isMissing() ? "The rows begin in %s" : "The columns are named in %s").formatted(table.place(header.number()))
+            (header.isMissing() ? "The rows begin in %s" : "The columns are named in %s")
+                    .formatted(table.place(header.number()))
                 + "; what is above is left out.");
       }
       TableColumns columns = TableColumns.find(table, header, first, options);
@@ -54,7 +56,8 @@ final class TableReader implements RecordReader {
       ColumnTypes types = new ColumnTypes(table, header, columns, options);
       types.scan(limit, checked);
       Layout layout = new Layout(header, columns, types);
-      return new RecordFile(types.outline(notices), () -> new TableReader(input.open(), options, layout));
+      return new RecordFile(
+          types.outline(notices), () -> new TableReader(input.open(), options, layout));
     }
   }
 
@@ -101,13 +104,16 @@ final class TableReader implements RecordReader {
   private ImportRecord toRecord(TableInput.Row cells, Place place, Optional<String> id) {
     TableColumns columns = layout.columns();
     String where = table.name() + ": " + place;
-    if (options.skipBadRows() && !(options.skipEmpty() && columns.isEmpty(cells, options.shape()))) {
+    if (options.skipBadRows()
+        && !(options.skipEmpty() && columns.isEmpty(cells, options.shape()))) {
       layout.types().check(cells);
     }
     Optional<float[]> vector =
         columns.dimensions().isPresent()
             ? dimensions(cells, columns.dimensions().get(), layout, where)
-            : cell(cells, columns.vector()).filter(text -> !TableColumns.isNoVector(text)).map(text -> Vectors.parse(text, where));
+            : cell(cells, columns.vector())
+                .filter(text -> !TableColumns.isNoVector(text))
+                .map(text -> Vectors.parse(text, where));
     Optional<String> text = vector.isPresent() ? Optional.empty() : cell(cells, columns.text());
     TargetShape shape = options.shape();
     if (vector.isEmpty()

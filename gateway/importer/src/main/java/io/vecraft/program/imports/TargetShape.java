@@ -22,7 +22,11 @@ import java.util.stream.Stream;
  * @param vectors the names of its named vectors
  */
 public record TargetShape(
-    boolean hasVector, boolean embeds, boolean indexesOnly, Set<String> textFields, Set<String> vectors) {
+    boolean hasVector,
+    boolean embeds,
+    boolean indexesOnly,
+    Set<String> textFields,
+    Set<String> vectors) {
   /** A collection in which each record has a vector, or a text to make one of. */
   public static final TargetShape PLAIN = new TargetShape(true, true, false, Set.of(), Set.of());
 

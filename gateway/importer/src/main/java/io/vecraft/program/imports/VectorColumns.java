@@ -46,7 +46,10 @@ record VectorColumns(
       hasVector = hasVector || vector.get(object).isPresent();
       object.forEachEntry((name, value) -> {
         JsonNode known = values.path(name);
-        boolean isBetter = isBlank(known) ? !isBlank(value) : known.isArray() && !isFloats(known) && isFloats(value);
+        boolean isBetter =
+            isBlank(known)
+                ? !isBlank(value)
+                : known.isArray() && !isFloats(known) && isFloats(value);
         if (isBetter && values.size() < FIELDS_MAX) {
           values.set(name, value);
         }
@@ -54,7 +57,11 @@ record VectorColumns(
     }
 
     private static boolean isBlank(JsonNode value) {
-      return value.isContainerNode() ? value.isEmpty() : value.isNull() || value.isMissingNode() || (value.isTextual() && value.textValue().isBlank());
+      return value.isContainerNode()
+          ? value.isEmpty()
+          : value.isNull()
+              || value.isMissingNode()
+              || (value.isTextual() && value.textValue().isBlank());
     }
 
     Optional<ObjectNode> first() {
@@ -75,7 +82,8 @@ record VectorColumns(
       if (FieldNames.usualVectorOfObject(List.of(name), options).isPresent()) {
         JsonNode value = values.path(name);
         boolean isEncoded = value.isTextual() && Vectors.isEncoded(value.textValue());
-        if (isVector(value) || (isEncoded && !OtherVectors.prefersText(fields(values, options), options))) {
+        if (isVector(value)
+            || (isEncoded && !OtherVectors.prefersText(fields(values, options), options))) {
           usual.add(name);
         }
       }
@@ -127,13 +135,15 @@ record VectorColumns(
   }
 
   /** The warnings about what has a name of vectors and still becomes metadata. */
-  private static Stream<String> unread(ObjectNode values, List<String> paths, ImportOptions options) {
+  private static Stream<String> unread(
+      ObjectNode values, List<String> paths, ImportOptions options) {
     Stream<String> inner =
         paths.stream()
             .filter(path -> {
               List<String> steps = List.of(path.split("[.\\[]", -1));
               return options.shape().mayBeDefault(steps.getFirst())
-                  && (FieldNames.usualVector(steps, options).isPresent() || steps.contains("vector"));
+                  && (FieldNames.usualVector(steps, options).isPresent()
+                      || steps.contains("vector"));
             });
     Stream<String> texts =
         FieldNames.usualVector(FieldNames.of(values), options).stream()
@@ -149,7 +159,10 @@ record VectorColumns(
         .metadataField()
         .flatMap(path -> new NestedField(path).get(object))
         .ifPresent(inner -> fields.addAll(FieldNames.of(inner)));
-    options.textField().filter(path -> path.contains(".") && new NestedField(path).get(object).isPresent()).ifPresent(fields::add);
+    options
+        .textField()
+        .filter(path -> path.contains(".") && new NestedField(path).get(object).isPresent())
+        .ifPresent(fields::add);
     return fields;
   }
 

@@ -17,7 +17,8 @@ public final class Vectors {
 
   private static final Pattern ARRAY =
       Pattern.compile("\\s*[\\[{(]\\s*[-+.0-9eE]+(\\s*[,;\\s]\\s*[-+.0-9eE]+)+\\s*[\\])}]\\s*");
-  private static final Pattern BASE64 = Pattern.compile("(?=[0-9eE+]*+[^0-9eE+])[A-Za-z0-9+/]{10,}+={0,2}");
+  private static final Pattern BASE64 =
+      Pattern.compile("(?=[0-9eE+]*+[^0-9eE+])[A-Za-z0-9+/]{10,}+={0,2}");
 
   private Vectors() {}
 
@@ -25,7 +26,9 @@ public final class Vectors {
   static boolean isArrayText(String text) {
     int cut = text.length() > 200 ? text.lastIndexOf(',', 200) : -1;
     cut = cut < 0 && text.length() > 200 ? text.lastIndexOf(' ', 200) : cut;
-    return ARRAY.matcher(cut > 0 ? text.substring(0, cut) + text.charAt(text.length() - 1) : text).matches();
+    return ARRAY
+        .matcher(cut > 0 ? text.substring(0, cut) + text.charAt(text.length() - 1) : text)
+        .matches();
   }
 
   /** Whether a text is a vector, as numbers in brackets or as base64. */
@@ -35,7 +38,9 @@ public final class Vectors {
 
   /** Whether a text under a name of vectors is more than the name of a model. */
   static boolean mayBeEncoded(String text) {
-    return text.length() > 60 || isEncoded(text) || text.matches("(?s)\\s*[\\[{(]?\\s*-?[0-9.]+[\\s,;].*");
+    return text.length() > 60
+        || isEncoded(text)
+        || text.matches("(?s)\\s*[\\[{(]?\\s*-?[0-9.]+[\\s,;].*");
   }
 
   /**
@@ -56,7 +61,9 @@ public final class Vectors {
       }
       tiny += number != 0 && Math.abs(number) < 1e-6f ? 1 : 0;
     }
-    return bytes.length % Float.BYTES == 0 && 2 * tiny < vector.length ? Optional.of(vector) : Optional.empty();
+    return bytes.length % Float.BYTES == 0 && 2 * tiny < vector.length
+        ? Optional.of(vector)
+        : Optional.empty();
   }
 
   static byte[] noMetadata() {
@@ -78,9 +85,9 @@ public final class Vectors {
   }
 
   /**
-   * Reads text such as {@code [0.1, 0.2]} or {@code 0.1 0.2}, or base64. The numbers are divided by commas, by
-   * semicolons or by blanks alone, never by two of them; between semicolons a number may have a
-   * decimal comma.
+   * Reads text such as {@code [0.1, 0.2]} or {@code 0.1 0.2}, or base64. The numbers are divided by
+   * commas, by semicolons or by blanks alone, never by two of them; between semicolons a number may
+   * have a decimal comma.
    */
   static float[] parse(String text, String where) {
     Optional<float[]> decoded = decoded(text.strip());

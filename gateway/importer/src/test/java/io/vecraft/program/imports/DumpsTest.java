@@ -24,9 +24,21 @@ class DumpsTest {
     return Imported.write(directory, "a.json", text.replace('\'', '"'));
   }
 
-  private static ImportOptions fields(String id, String vector, String text, @Nullable String metadata) {
-    return new ImportOptions(id, vector, Optional.of(text), "", Map.of(), Optional.empty(), Optional.empty(),
-        Optional.empty(), false, Optional.ofNullable(metadata), false, TargetShape.PLAIN);
+  private static ImportOptions fields(
+      String id, String vector, String text, @Nullable String metadata) {
+    return new ImportOptions(
+        id,
+        vector,
+        Optional.of(text),
+        "",
+        Map.of(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        Optional.ofNullable(metadata),
+        false,
+        TargetShape.PLAIN);
   }
 
   @ParameterizedTest
@@ -43,7 +55,8 @@ class DumpsTest {
           {'Doc':{'ID':'a','Vec':'[1.5, 2]'}} | doc.id | doc.vec | | {}
           {'id':'a','x.y':[1.5,2],'x':{'y':1}} | id | x.y | | {'x':{'y':1}}
           """)
-  void pathsLeadIntoRecords(String line, String id, String vector, @Nullable String metadata, String stored)
+  void pathsLeadIntoRecords(
+      String line, String id, String vector, @Nullable String metadata, String stored)
       throws IOException {
     Imported imported = Imported.read(json(line), fields(id, vector, "text", metadata));
     assertThat(imported.ids()).containsExactly("a");
@@ -64,7 +77,8 @@ class DumpsTest {
   void aPathThatLeadsNowhereIsReported() throws IOException {
     Imported imported = Imported.read(json("{'text':'x'}"), fields("a.b", "c.d", "text", "e.f"));
     assertThat(imported.notes()).contains("a.b of --id-field", "c.d of --vector-field");
-    assertThat(imported.records().getFirst().warnings()).containsExactly("there is no object in the field e.f of --metadata-field");
+    assertThat(imported.records().getFirst().warnings())
+        .containsExactly("there is no object in the field e.f of --metadata-field");
   }
 
   @Test
@@ -93,7 +107,8 @@ class DumpsTest {
 
   @Test
   void theColumnsOfChromaAreRecords() throws IOException {
-    String page = "{'ids':['a','b'],'embeddings':[[1,2],[3,4]],'documents':['x',null],'uris':null,'metadatas':[null,{'n':1}]}";
+    String page =
+        "{'ids':['a','b'],'embeddings':[[1,2],[3,4]],'documents':['x',null],'uris':null,'metadatas':[null,{'n':1}]}";
     Imported imported = Imported.read(json(page + "\n" + page.replace("'a','b'", "'c','d'")));
     assertThat(imported.ids()).containsExactly("a", "b", "c", "d");
     assertThat(imported.vector(1)).containsExactly(3, 4);
@@ -125,16 +140,20 @@ class DumpsTest {
     Imported.write(directory, "1.csv", "id,text,zip\na,x,10001\n");
     Imported.write(directory, "2.csv", "id,text,zip\nb,x,02108\n");
     assertThat(Imported.read(directory).metadata())
-        .containsExactly("{\"text\":\"x\",\"zip\":\"10001\"}", "{\"text\":\"x\",\"zip\":\"02108\"}");
+        .containsExactly(
+            "{\"text\":\"x\",\"zip\":\"10001\"}", "{\"text\":\"x\",\"zip\":\"02108\"}");
   }
 
   @Test
   void aFolderGivesItsFieldsUnlessAFileIsNamedAlone() throws IOException {
-    Path folder = Files.createDirectories(directory.resolve("run=7/data/lang=de/_temporary")).getParent();
+    Path folder =
+        Files.createDirectories(directory.resolve("run=7/data/lang=de/_temporary")).getParent();
     Imported.write(folder, "_temporary/b.jsonl", "{\"vector\":[2]}");
     Imported.write(folder, "README.md", "Parts");
     Path file = Imported.write(folder, "a.jsonl", "{\"vector\":[1]}");
-    for (Path named : List.of(folder, directory.resolve("run=7/data"), directory.resolve("run=7/data/*/*.jsonl"))) {
+    for (Path named :
+        List.of(
+            folder, directory.resolve("run=7/data"), directory.resolve("run=7/data/*/*.jsonl"))) {
       assertThat(Imported.read(named).metadata()).containsExactly("{\"lang\":\"de\"}");
     }
     assertThat(Imported.read(file).metadata()).containsExactly("{}");
@@ -142,6 +161,7 @@ class DumpsTest {
 
     Files.createDirectory(folder.resolve("_delta_log"));
     assertThatThrownBy(() -> Imported.read(folder)).hasMessageContaining("also hold deleted rows");
-    assertThatThrownBy(() -> Imported.read(directory.resolve("*.npy"))).hasMessageContaining("no file matches");
+    assertThatThrownBy(() -> Imported.read(directory.resolve("*.npy")))
+        .hasMessageContaining("no file matches");
   }
 }

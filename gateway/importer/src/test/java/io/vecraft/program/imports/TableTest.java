@@ -113,8 +113,7 @@ class TableTest {
   void aValueOfAnotherTypeIsRefusedBeforeTheFirstRecord() throws IOException {
     Path file = csv("text,when\none,2024-03-01\n\ntwo,01/02/2024\n");
     Map<String, FieldType> types = Map.of("when", FieldType.DATETIME);
-    assertThatThrownBy(() ->
-            Imported.survey(file, ImportOptions.defaults().withTypes(types)))
+    assertThatThrownBy(() -> Imported.survey(file, ImportOptions.defaults().withTypes(types)))
         .hasMessageContaining("a.csv: line 4: when is '01/02/2024'")
         .hasMessageContaining("2024-03-01T10:00:00Z")
         .hasMessageContaining("--date-format");

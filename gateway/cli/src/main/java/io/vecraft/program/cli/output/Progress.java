@@ -40,8 +40,7 @@ public final class Progress implements ImportDisplay.Counter {
 
   /** Progress on this process's standard error; the launcher tells whether it is a terminal. */
   public static Progress onStandardError(String what, OptionalLong total) {
-    return new Progress(
-        System.err, Boolean.getBoolean("vecraft.terminal"), what, total);
+    return new Progress(System.err, Boolean.getBoolean("vecraft.terminal"), what, total);
   }
 
   /** Counts work that was done before this run, so that the rate is not flattered by it. */

@@ -134,8 +134,11 @@ public final class FileImport {
     JsonNode planned =
         target.description().orElseGet(() -> wanted.definition(exported, Optional.empty()));
     Map<String, FieldType> types =
-        known.map(ImportState::types).orElseGet(() -> ImportTarget.declared(planned.path("schema")));
-    Survey survey = file.survey(types, target, TargetShape.of(planned, !exists && exported.isEmpty()), display);
+        known
+            .map(ImportState::types)
+            .orElseGet(() -> ImportTarget.declared(planned.path("schema")));
+    Survey survey =
+        file.survey(types, target, TargetShape.of(planned, !exists && exported.isEmpty()), display);
     boolean resumes = known.filter(state -> state.acknowledged() > 0).isPresent();
     if (!resumes && settings.duplicates() != Duplicates.LAST) {
       checkRowNumbers(survey, exported);
@@ -152,7 +155,8 @@ public final class FileImport {
                     ? " holds no records with a vector or a text"
                     : " holds no records"));
       }
-      JsonNode definition = exists ? planned : wanted.definition(exported, survey.typical().or(source::first));
+      JsonNode definition =
+          exists ? planned : wanted.definition(exported, survey.typical().or(source::first));
       if (settings.embedTexts() && !definition.hasNonNull("embedding")) {
         throw new UsageException(
             "--embed-texts: collection %s has no embedding; name a new --collection and its --embedding"
@@ -161,7 +165,8 @@ public final class FileImport {
       if (!exists) {
         create((ObjectNode) definition, exported.isEmpty());
       }
-      ImportState state = known.isPresent() ? known.get() : state(() -> types, settings.restart(), exported);
+      ImportState state =
+          known.isPresent() ? known.get() : state(() -> types, settings.restart(), exported);
       return write(source, state, newRun(survey, exported));
     }
   }
@@ -327,7 +332,8 @@ public final class FileImport {
         .ifPresent(run::prepareWith);
     int dimension = target.description().orElseThrow().path("dimension").asInt();
     // With another dimension the server would refuse all records, one request for each.
-    boolean fits = embedsTexts(exported) || survey.typical().filter(r -> r.dimension() != dimension).isEmpty();
+    boolean fits =
+        embedsTexts(exported) || survey.typical().filter(r -> r.dimension() != dimension).isEmpty();
     if (file.options().skipBadRows() && fits) {
       run.skipRefused(rejected);
     }

@@ -49,10 +49,15 @@ public final class FileVerification {
    *
    * @param duplicates records of the files that a later one with the same id replaces
    */
-  public record Result(long equal, long duplicates, FileImport.Findings skipped, Rejections rejected) {}
+  public record Result(
+      long equal, long duplicates, FileImport.Findings skipped, Rejections rejected) {}
 
   public FileVerification(
-      RestClient api, ImportFile file, String collection, FileImport.Settings settings, ImportDisplay display) {
+      RestClient api,
+      ImportFile file,
+      String collection,
+      FileImport.Settings settings,
+      ImportDisplay display) {
     this.api = api;
     this.file = file;
     this.collection = collection;
@@ -66,11 +71,13 @@ public final class FileVerification {
    * @param exported the definition of the collection that the files were exported from
    * @param found takes each difference
    */
-  public Result run(WantedCollection wanted, Optional<ObjectNode> exported, Consumer<Difference> found)
+  public Result run(
+      WantedCollection wanted, Optional<ObjectNode> exported, Consumer<Difference> found)
       throws IOException {
     ImportTarget target = new ImportTarget(api, collection);
     // Asking again gives the server's own error for a collection that does not exist.
-    JsonNode description = target.description().orElseGet(() -> api.get(RestClient.path(collection)));
+    JsonNode description =
+        target.description().orElseGet(() -> api.get(RestClient.path(collection)));
     Map<String, FieldType> types = new SchemaAdditions(wanted.additions(target)).typesIn(target);
     Survey survey = file.survey(types, target, TargetShape.of(description, false), display);
     boolean embedsTexts = OtherModel.embedsTexts(settings.embedTexts(), exported, target);
@@ -81,9 +88,12 @@ public final class FileVerification {
       try (ImportDisplay.Counter progress = display.count("records read", source.total())) {
         while (source.hasNext()) {
           ImportRecord record =
-              embedsTexts ? OtherModel.embedded(source.next(), file.options().textField()) : source.next();
+              embedsTexts
+                  ? OtherModel.embedded(source.next(), file.options().textField())
+                  : source.next();
           RecordDigests its = digests.of(record);
-          boolean isEmbedded = target.embeds() && record.vector().isEmpty() && its.text() != RecordDigests.NONE;
+          boolean isEmbedded =
+              target.embeds() && record.vector().isEmpty() && its.text() != RecordDigests.NONE;
           entries.add(new SpilledDigests.Entry(record.id(), record.place().key(), isEmbedded, its));
           progress.add(1);
         }
@@ -91,7 +101,11 @@ public final class FileVerification {
       addStored(target, digests, entries);
       var comparison = new Comparison(source, found);
       entries.read(comparison::add, comparison::finish);
-      return new Result(comparison.equal, comparison.duplicates, FileImport.Findings.of(source.skipped()), rejected);
+      return new Result(
+          comparison.equal,
+          comparison.duplicates,
+          FileImport.Findings.of(source.skipped()),
+          rejected);
     }
   }
 
@@ -102,7 +116,9 @@ public final class FileVerification {
     try (ImportDisplay.Counter progress = display.count("records compared", target.count())) {
       Consumer<ImportRecord> add =
           record -> {
-            entries.add(new SpilledDigests.Entry(record.id(), SpilledDigests.Entry.STORED, false, digests.of(record)));
+            entries.add(
+                new SpilledDigests.Entry(
+                    record.id(), SpilledDigests.Entry.STORED, false, digests.of(record)));
             progress.add(1);
           };
       Optional<String> cursor;
@@ -150,7 +166,8 @@ public final class FileVerification {
     }
 
     private void report(Kind kind, SpilledDigests.Entry given, List<String> parts) {
-      found.accept(new Difference(kind, given.id(), Optional.of(source.place(given.place())), parts));
+      found.accept(
+          new Difference(kind, given.id(), Optional.of(source.place(given.place())), parts));
     }
   }
 }

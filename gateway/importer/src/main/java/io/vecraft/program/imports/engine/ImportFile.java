@@ -27,7 +27,8 @@ public record ImportFile(InputFiles input, ImportOptions options, long limit) {
    *
    * @param types declared types of metadata fields
    */
-  Survey survey(Map<String, FieldType> types, ImportTarget target, TargetShape shape, ImportDisplay display) {
+  Survey survey(
+      Map<String, FieldType> types, ImportTarget target, TargetShape shape, ImportDisplay display) {
     Survey survey;
     try (ReadProgress checked = ReadProgress.of(input.bytes(), display)) {
       survey = new Survey(input, options.with(types, shape), target.embeds(), limit, checked);

@@ -89,8 +89,8 @@ final class ImportRun {
   private record Item(ImportRecord record, byte[] json) {}
 
   /**
-   * Sends what the state does not know to be acknowledged; returns how many records that was, without refused ones. Of
-   * several records with one id the last one stays.
+   * Sends what the state does not know to be acknowledged; returns how many records that was,
+   * without refused ones. Of several records with one id the last one stays.
    */
   long run(RecordSource source, ImportState state) {
     var rows = new AtomicLong();
@@ -132,7 +132,8 @@ final class ImportRun {
             },
             this::located,
             this::warn)) {
-      rejected.ifPresent(listener -> writer.leaveOut((batch, e) -> leaveOut(batch, e, state, listener)));
+      rejected.ifPresent(
+          listener -> writer.leaveOut((batch, e) -> leaveOut(batch, e, state, listener)));
       while (source.hasNext() && rows.get() < limit) {
         boolean beginning = stored.get() == 0;
         writer.send(next(source, state.run(), rows, ids));
@@ -228,10 +229,13 @@ final class ImportRun {
 
   private OptionalInt leaveOut(
       ImportWriter.Batch batch, ApiException e, ImportState state, Consumer<RejectedRow> listener) {
-    OptionalInt subject = e.status() == 400 || e.status() == 413 ? subject(batch, e) : OptionalInt.empty();
+    OptionalInt subject =
+        e.status() == 400 || e.status() == 413 ? subject(batch, e) : OptionalInt.empty();
     subject.ifPresent(index -> {
       String reason = e.getMessage() + (field(e).isEmpty() ? "" : " (" + field(e) + ")");
-      var row = new RejectedRow(batch.places().get(index).toString(), Optional.of(batch.ids().get(index)), reason);
+      var row =
+          new RejectedRow(
+              batch.places().get(index).toString(), Optional.of(batch.ids().get(index)), reason);
       state.refuse(batch.end(), row);
       refused.incrementAndGet();
       listener.accept(row);

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 
 /**
  * How far an import has come, in a small file that outlives the process: the name of the run, which
- * makes its request ids, how many records from the start are acknowledged, and which of them the server has refused. Safe for use by many
- * threads.
+ * makes its request ids, how many records from the start are acknowledged, and which of them the
+ * server has refused. Safe for use by many threads.
  *
  * <p>What is lost of it is only work: a batch that is sent again has the request id that it had.
  */
@@ -101,12 +101,13 @@ final class ImportState {
       String known = before.path("fingerprint").asText();
       boolean typed = known.equals(fingerprint);
       if (typed || known.equals(digest(content + "\n" + withoutTypes(options)))) {
-        ImportState resumed = new ImportState(
-            file,
-            fingerprint,
-            before.path("run").asText(),
-            typed ? ImportTarget.declared(before.path("types")) : types.get(),
-            before.path("acknowledged").asLong());
+        ImportState resumed =
+            new ImportState(
+                file,
+                fingerprint,
+                before.path("run").asText(),
+                typed ? ImportTarget.declared(before.path("types")) : types.get(),
+                before.path("acknowledged").asLong());
         before.path("refused").forEach(resumed::restore);
         return resumed;
       }
@@ -131,7 +132,9 @@ final class ImportState {
   private synchronized void restore(JsonNode saved) {
     if (saved.path("end").asLong() <= acknowledged) {
       Optional<String> id = Optional.of(saved.path("id").asText());
-      refuse(saved.path("end").asLong(), new RejectedRow(saved.path("place").asText(), id, saved.path("reason").asText()));
+      refuse(
+          saved.path("end").asLong(),
+          new RejectedRow(saved.path("place").asText(), id, saved.path("reason").asText()));
     }
   }
 
@@ -184,7 +187,9 @@ final class ImportState {
     types.forEach((field, type) -> fields.put(field, type.text()));
     for (Refused one : refused) {
       ObjectNode row = state.withArray("refused").addObject().put("end", one.end());
-      row.put("place", one.row().place()).put("id", one.row().id().orElse("")).put("reason", one.row().reason());
+      row.put("place", one.row().place())
+          .put("id", one.row().id().orElse(""))
+          .put("reason", one.row().reason());
     }
     try {
       Path part = file.resolveSibling(file.getFileName() + ".part");

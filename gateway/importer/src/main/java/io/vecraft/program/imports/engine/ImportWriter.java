@@ -52,7 +52,8 @@ public final class ImportWriter implements AutoCloseable {
   /** The smallest body that a proxy or the server has refused as too large. */
   private final AtomicInteger refusedBytes = new AtomicInteger(Integer.MAX_VALUE);
 
-  private volatile BiFunction<Batch, ApiException, OptionalInt> leftOut = (_, _) -> OptionalInt.empty();
+  private volatile BiFunction<Batch, ApiException, OptionalInt> leftOut =
+      (_, _) -> OptionalInt.empty();
 
   /** Whether the server is of a release that takes no vectors as base64. */
   private volatile boolean needsNumbers;
@@ -163,7 +164,8 @@ public final class ImportWriter implements AutoCloseable {
       boolean isRefused = e.status() == 413 && !e.code().equals("outcome_unknown");
       halves = isRefused ? BatchHalves.of(batch) : List.of();
       if (halves.isEmpty()) {
-        return BatchHalves.without(batch, leftOut.apply(batch, e).orElseThrow(() -> refused.apply(batch, e)));
+        return BatchHalves.without(
+            batch, leftOut.apply(batch, e).orElseThrow(() -> refused.apply(batch, e)));
       }
       refusedBytes.accumulateAndGet(batch.body().length, Math::min);
       return halves;

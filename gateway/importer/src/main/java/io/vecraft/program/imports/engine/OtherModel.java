@@ -21,7 +21,10 @@ final class OtherModel {
    */
   static boolean embedsTexts(boolean asked, Optional<ObjectNode> exported, ImportTarget target) {
     return asked
-        || target.description().flatMap(now -> exported.filter(old -> outdates(old, now))).isPresent();
+        || target
+            .description()
+            .flatMap(now -> exported.filter(old -> outdates(old, now)))
+            .isPresent();
   }
 
   /**
@@ -61,6 +64,9 @@ final class OtherModel {
   }
 
   private static Optional<String> textIn(ImportRecord record, String field) {
-    return new NestedField(field).get(record.metadata()).map(JsonNode::textValue).filter(text -> !text.isBlank());
+    return new NestedField(field)
+        .get(record.metadata())
+        .map(JsonNode::textValue)
+        .filter(text -> !text.isBlank());
   }
 }

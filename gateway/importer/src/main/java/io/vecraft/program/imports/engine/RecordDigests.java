@@ -28,7 +28,8 @@ import java.util.function.Consumer;
  *
  * @param metadata without the text and the time of expiry, which a server may add
  */
-record RecordDigests(long vector, long vectors, long text, long metadata, long expiry, long passages) {
+record RecordDigests(
+    long vector, long vectors, long text, long metadata, long expiry, long passages) {
   /** The digest of a part that the record lacks. */
   static final long NONE = 0;
 
@@ -64,7 +65,8 @@ record RecordDigests(long vector, long vectors, long text, long metadata, long e
   }
 
   static RecordDigests read(DataInput in) throws IOException {
-    return new RecordDigests(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+    return new RecordDigests(
+        in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
   }
 
   /** Makes digests. For use by one thread. */
@@ -88,7 +90,8 @@ record RecordDigests(long vector, long vectors, long text, long metadata, long e
       long expires = digest(expiry.flatMap(field -> field.take(metadata)), this::addValue);
       return new RecordDigests(
           digest(record.vector(), this::addFloats),
-          digest(record.vectorsJson().map(Maker::parsed).filter(Maker::hasValues), this::addVectors),
+          digest(
+              record.vectorsJson().map(Maker::parsed).filter(Maker::hasValues), this::addVectors),
           digest(text, this::addValue),
           digest(Optional.<JsonNode>of(metadata).filter(Maker::hasValues), this::addValue),
           expires,
@@ -119,7 +122,10 @@ record RecordDigests(long vector, long vectors, long text, long metadata, long e
       if (value.isContainerNode()) {
         addItems(value, this::addValue);
       } else {
-        add(value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.toString());
+        add(
+            value.isNumber()
+                ? value.decimalValue().stripTrailingZeros().toString()
+                : value.toString());
       }
     }
 
@@ -130,7 +136,9 @@ record RecordDigests(long vector, long vectors, long text, long metadata, long e
       } else if (value.path("indices").isArray() && value.path("values").isArray()) {
         Map<Long, Float> sparse = new TreeMap<>();
         for (int i = 0; i < value.path("indices").size(); i++) {
-          sparse.put(value.path("indices").path(i).asLong(), value.path("values").path(i).floatValue() + 0f);
+          sparse.put(
+              value.path("indices").path(i).asLong(),
+              value.path("values").path(i).floatValue() + 0f);
         }
         add(sparse.toString());
       } else if (value.path(0).isNumber()) {

@@ -64,7 +64,8 @@ final class RowNumbers {
         first = first.or(() -> Optional.of(record).filter(ImportRecord::isNumbered));
         String rest = record.id().startsWith(prefix) ? record.id().substring(prefix.length()) : "";
         // An id above all row numbers equals none of them, and would only take memory.
-        if (NUMBER.matcher(rest).matches() && (record.isNumbered() || Integer.parseInt(rest) < survey.rows())) {
+        if (NUMBER.matcher(rest).matches()
+            && (record.isNumbered() || Integer.parseInt(rest) < survey.rows())) {
           (record.isNumbered() ? numbered : given).set(Integer.parseInt(rest));
         }
       }
@@ -103,7 +104,10 @@ final class RowNumbers {
       while (source.hasNext()) {
         List<ImportRecord> rows = new ArrayList<>();
         while (source.hasNext() && rows.size() < SAMPLE) {
-          Optional.of(source.next()).filter(ImportRecord::isNumbered).map(prepare).ifPresent(rows::add);
+          Optional.of(source.next())
+              .filter(ImportRecord::isNumbered)
+              .map(prepare)
+              .ifPresent(rows::add);
           checked.add(1);
         }
         List<ImportRecord> stored = stored(target, rows);
@@ -127,7 +131,10 @@ final class RowNumbers {
   }
 
   private void compare(
-      ImportTarget target, List<ImportRecord> rows, List<ImportRecord> stored, RecordDigests.Maker digests) {
+      ImportTarget target,
+      List<ImportRecord> rows,
+      List<ImportRecord> stored,
+      RecordDigests.Maker digests) {
     Set<Long> known = new HashSet<>();
     for (ImportRecord row : rows) {
       RecordDigests its = digests.of(row);
@@ -149,7 +156,8 @@ final class RowNumbers {
         "row numbers replace other records of %s, such as that with id %s"
             .formatted(target.name(), display.printable(lost.getFirst().id()));
     String keep =
-        "Name the ids with --id-field %s, or keep both with --id-prefix TEXT".formatted(idField(rows));
+        "Name the ids with --id-field %s, or keep both with --id-prefix TEXT"
+            .formatted(idField(rows));
     if (2 * lost.size() > stored.size()) {
       throw new ImportException(
           "%s: records without ids are refused, because their %s. %s; --duplicates last replaces them"
@@ -170,7 +178,8 @@ final class RowNumbers {
     return NestedField.paths(all.getFirst(), value -> value.isTextual() || value.isIntegralNumber())
         .filter(path -> ID_NAME.matcher(path).matches())
         .filter(path ->
-            all.stream().flatMap(row -> new NestedField(path).get(row).stream()).distinct().count() == all.size())
+            all.stream().flatMap(row -> new NestedField(path).get(row).stream()).distinct().count()
+                == all.size())
         .findFirst()
         .map(ShellWords::quoted)
         .orElse("FIELD");

@@ -57,7 +57,9 @@ final class SpilledDigests implements Closeable {
    * @param records how many the files have
    */
   SpilledDigests(long records) throws IOException {
-    for (int i = Math.clamp(Math.ceilDiv(records, RECORDS_PER_BUCKET), 1, BUCKETS_MAX); i > 0; i--) {
+    for (int i = Math.clamp(Math.ceilDiv(records, RECORDS_PER_BUCKET), 1, BUCKETS_MAX);
+        i > 0;
+        i--) {
       buckets.add(new Bucket());
     }
   }
@@ -85,7 +87,9 @@ final class SpilledDigests implements Closeable {
   void read(Consumer<Entry> each, Runnable afterBucket) throws IOException {
     for (Bucket bucket : buckets) {
       bucket.out.flush();
-      var in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(bucket.file.position(0))));
+      var in =
+          new DataInputStream(
+              new BufferedInputStream(Channels.newInputStream(bucket.file.position(0))));
       for (long i = 0; i < bucket.entries; i++) {
         String id = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
         each.accept(new Entry(id, in.readLong(), in.readBoolean(), RecordDigests.read(in)));

@@ -353,7 +353,8 @@ class ImportRunTest {
           ? FakeServer.ok(WRITTEN)
           : new FakeServer.Reply(
               400,
-              "{\"error\":{\"code\":\"invalid_vector\",\"message\":\"zero\",\"field\":\"vectors[%d].vector\"}}".formatted(bad));
+              "{\"error\":{\"code\":\"invalid_vector\",\"message\":\"zero\",\"field\":\"vectors[%d].vector\"}}"
+                  .formatted(bad));
     });
     ImportState begun = state(false);
     List<RejectedRow> rejected = new ArrayList<>();
@@ -368,7 +369,8 @@ class ImportRunTest {
       assertThat(second.stored()).isEqualTo(RECORDS - 3);
     }
     assertThat(rejected).map(RejectedRow::place).containsExactly("row 4", "row 3", "row 77");
-    assertThat(rejected.getFirst()).isEqualTo(new RejectedRow("row 4", Optional.of("4"), "zero (vector)"));
+    assertThat(rejected.getFirst())
+        .isEqualTo(new RejectedRow("row 4", Optional.of("4"), "zero (vector)"));
   }
 
   @Test
@@ -420,7 +422,10 @@ class ImportRunTest {
   void severalFilesResumeOnlyWhileAllAreUnchanged() throws Exception {
     List<Path> parts = List.of(file, Files.writeString(directory.resolve("second"), "a"));
     Callable<String> run =
-        () -> ImportState.open(directory, "target", parts, 10, ImportOptions.defaults(), Map::of, false).run();
+        () ->
+            ImportState.open(
+                    directory, "target", parts, 10, ImportOptions.defaults(), Map::of, false)
+                .run();
     String first = run.call();
     assertThat(run.call()).isEqualTo(first);
     Files.writeString(parts.getLast(), "ab");
