@@ -49,11 +49,15 @@ final class Measures {
     return ranking.stream().distinct().limit(k).toList();
   }
 
-  /** The share of another ranking's ids that were found, in any order. */
+  /**
+   * The share of another ranking's ids that were found, in any order. An empty one agrees only with
+   * no hits.
+   */
   static Ranked overlap(int query, List<String> ids, List<String> other) {
     Set<String> found = Set.copyOf(ids);
     List<String> missed = other.stream().filter(id -> !found.contains(id)).toList();
-    double value = other.isEmpty() ? 1 : (double) (other.size() - missed.size()) / other.size();
+    double value =
+        ids.equals(other) ? 1 : (double) (other.size() - missed.size()) / Math.max(1, other.size());
     return new Ranked(query, value, ids, missed);
   }
 
