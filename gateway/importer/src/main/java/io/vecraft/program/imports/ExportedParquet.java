@@ -1,7 +1,6 @@
 package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.hardwood.OutputFile;
 import dev.hardwood.metadata.CompressionCodec;
@@ -63,10 +62,12 @@ final class ExportedParquet implements ExportWriter {
   }
 
   /** Makes the object of an exported line of a row, whose vector is read apart from it. */
-  static void parseTexts(ObjectNode row) throws JsonProcessingException {
+  static void parseTexts(ObjectNode row) throws IOException {
     for (String name : JSON) {
       if (row.path(name).isTextual()) {
-        row.set(name, JsonReader.MAPPER.readTree(row.path(name).textValue()));
+        try (JsonParser json = JsonReader.MAPPER.createParser(row.path(name).textValue())) {
+          row.set(name, ScrollPage.exactTree(json));
+        }
       }
     }
   }

@@ -2,6 +2,10 @@ package io.vecraft.program.rest;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Arrays;
@@ -9,6 +13,9 @@ import java.util.Optional;
 
 /** The answer to a scroll, read without building its records. */
 public final class ScrollPage {
+  private static final ObjectReader TREES =
+      RestClient.JSON.reader().without(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
   private ScrollPage() {}
 
   /** Takes one record. */
@@ -50,10 +57,22 @@ public final class ScrollPage {
       if (json.nextToken() == JsonToken.START_ARRAY && name.equals("vector")) {
         vector = Optional.of(floats(json));
       } else {
-        fields.set(name, RestClient.JSON.readTree(json));
+        fields.set(name, exactTree(json));
       }
     }
     return new Stored(fields, vector);
+  }
+
+  /** Builds a value with every digit of its numbers, and with the sign of a zero. */
+  public static JsonNode exactTree(JsonParser json) throws IOException {
+    return TREES.readTree(
+        new JsonParserDelegate(json) {
+          @Override
+          public NumberTypeFP getNumberTypeFP() throws IOException {
+            // A decimal has no negative zero.
+            return getText().equals("-0.0") ? NumberTypeFP.DOUBLE64 : NumberTypeFP.BIG_DECIMAL;
+          }
+        });
   }
 
   private static float[] floats(JsonParser json) throws IOException {
