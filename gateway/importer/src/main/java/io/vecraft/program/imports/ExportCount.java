@@ -51,8 +51,9 @@ public final class ExportCount {
       throw new ImportException(
           String.format(
               Locale.ROOT,
-              "%s is cut short: it has %,d of the %,d records that were exported. Copy it again; if you have removed records yourself, delete %s",
+              "%s is %s: it has %,d of the %,d records that were exported. Copy it again; if you have removed records yourself, delete %s",
               records,
+              Files.exists(records) ? "cut short" : "missing",
               rows,
               written,
               file));

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The files of one import, in the order in which they are read.
@@ -44,7 +46,14 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
               + "|.*(\\.md|\\.crc|\\.(collection|count)\\.json|\\.part|_\\$folder\\$)");
 
   /** The folder of such a table also has the files of rows that were deleted or changed. */
-  private static final Set<String> TABLE_LOGS = Set.of("_delta_log", ".hoodie");
+  private static final List<String> TABLE_LOGS = List.of("_delta_log", ".hoodie");
+
+  private static final String OF_A_TABLE =
+      "%s is the log of a table whose files also hold deleted rows; write the table's current rows to Parquet, and import those";
+
+  /** What an export writes next to its records, and in their place until it is finished. */
+  private static final Pattern COMPANION =
+      Pattern.compile("(?<=.)(\\.(collection|count)\\.json|\\.part)$");
 
   private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
@@ -71,15 +80,28 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
       return ofFile(arguments.getFirst(), format);
     }
     List<String> leftOut = new ArrayList<>();
+    List<String> notices = new ArrayList<>();
+    Set<Path> searched = new HashSet<>();
     Map<Path, Part> parts = new LinkedHashMap<>();
     for (Path argument : arguments) {
       List<Part> own = new ArrayList<>();
       for (Found found : expand(argument, leftOut)) {
         long bytes = Files.size(found.file());
         if (bytes == 0 || isMarker(found.file())) {
+          Path records = recordsOf(found.file());
+          if (!Files.exists(records)) {
+            ExportCount.requireWhole(records, 0);
+            notices.add(
+                "warning: %s is missing, although there is %s"
+                    .formatted(records, found.file().getFileName()));
+          }
           ExportCount.requireWhole(found.file(), 0);
           leftOut.add(String.valueOf(found.file().getFileName()));
         } else {
+          tableLog(found.file(), searched)
+              .ifPresent(log -> {
+                throw new UsageException(OF_A_TABLE.formatted(log));
+              });
           ImportFormat its = format.orElseGet(() -> ImportFormat.of(found.file()));
           own.add(new Part(found.file(), its, bytes, folders(found)));
         }
@@ -96,15 +118,14 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
               + (Files.isDirectory(first) ? " is a folder without" : " names no")
               + " files of records");
     }
-    List<String> notices =
-        leftOut.isEmpty()
-            ? List.of()
-            : List.of(
-                String.format(
-                    Locale.ROOT,
-                    "Skipped as markers or empty files: %,d (%s).",
-                    leftOut.size(),
-                    FieldNames.list(new TreeSet<>(leftOut))));
+    if (!leftOut.isEmpty()) {
+      notices.add(
+          String.format(
+              Locale.ROOT,
+              "Skipped as markers or empty files: %,d (%s).",
+              leftOut.size(),
+              FieldNames.list(new TreeSet<>(leftOut))));
+    }
     return new InputFiles(common(arguments), List.copyOf(parts.values()), notices);
   }
 
@@ -112,13 +133,45 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
   private static InputFiles ofFile(Path file, Optional<ImportFormat> format) throws IOException {
     long bytes = Files.size(file);
     Part part = new Part(file, format.orElseGet(() -> ImportFormat.of(file)), bytes, List.of());
-    List<String> notices =
-        folders(new Found(file, parent(file))).stream()
-            .map(
-                "warning: the folder %s gives no field to a file that is named alone; import the folder instead"
-                    ::formatted)
-            .toList();
+    List<String> notices = new ArrayList<>();
+    for (String folder : folders(new Found(file, parent(file)))) {
+      notices.add(
+          "warning: the folder %s gives no field to a file that is named alone; import the folder instead"
+              .formatted(folder));
+    }
+    tableLog(file, new HashSet<>())
+        .ifPresent(log -> notices.add("warning: " + OF_A_TABLE.formatted(log)));
     return new InputFiles(file, List.of(part), notices);
+  }
+
+  /** The file that a companion belongs to; any other file itself. */
+  private static Path recordsOf(Path file) {
+    return file.resolveSibling(
+        COMPANION.matcher(String.valueOf(file.getFileName())).replaceFirst(""));
+  }
+
+  /**
+   * The log of the Delta, Hudi or Iceberg table that a file belongs to.
+   *
+   * @param searched the folders that are known to have none above them; is extended
+   */
+  private static Optional<Path> tableLog(Path file, Set<Path> searched) {
+    for (Path at = absolute(file).getParent();
+        at != null && searched.add(at);
+        at = at.getParent()) {
+      Optional<Path> log =
+          TABLE_LOGS.stream().map(at::resolve).filter(Files::isDirectory).findFirst();
+      if (log.isPresent()) {
+        return log;
+      }
+      Path iceberg = at.resolveSibling("metadata");
+      String[] names = at.endsWith("data") ? iceberg.toFile().list() : null;
+      if (names != null
+          && Stream.of(names).anyMatch(name -> name.matches("v?[0-9].*\\.metadata\\.json"))) {
+        return Optional.of(iceberg);
+      }
+    }
+    return Optional.empty();
   }
 
   private static List<Found> expand(Path argument, List<String> leftOut) throws IOException {
@@ -165,7 +218,7 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
             folder -> root.relativize(folder).getNameCount() < depth || matches.test(folder),
             leftOut)
         .stream()
-        .filter(found -> matches.test(found.file()))
+        .filter(found -> matches.test(found.file()) || matches.test(recordsOf(found.file())))
         .toList();
   }
 
@@ -188,11 +241,6 @@ public record InputFiles(Path name, List<Part> parts, List<String> notices) {
             }
             if (FolderFields.isField(folder) || !isMarker(folder)) {
               return FileVisitResult.CONTINUE;
-            }
-            if (TABLE_LOGS.contains(String.valueOf(folder.getFileName()))) {
-              throw new UsageException(
-                  "%s is the log of a table whose files also hold deleted rows; write the table's current rows to Parquet, and import those"
-                      .formatted(folder));
             }
             leftOut.add(folder.getFileName() + "/");
             return FileVisitResult.SKIP_SUBTREE;
