@@ -69,7 +69,7 @@ with open("found.json", "w") as file:
 """
 
 RANDOM = np.random.default_rng(1)
-# The vectors have different lengths, so that the metrics rank differently. They fill two pages.
+# The vectors have different lengths, so that the metrics rank differently. They fill several pages.
 VECTORS = (RANDOM.normal(size=(1_100, 8)) * RANDOM.uniform(0.5, 3, (1_100, 1))).astype("f4")
 ROWS = [{"id": 3 * n + 1, "vector": v, "year": 1900 + n} for n, v in enumerate(VECTORS.tolist())]
 QUERIES = RANDOM.normal(size=(10, 8)).tolist()
