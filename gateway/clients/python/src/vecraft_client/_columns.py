@@ -48,8 +48,8 @@ def values_of(column: Any, name: str) -> list[Any]:
 
 def _holds_byte_lists(column: Any) -> bool:
     kind = str(column.type if hasattr(column, "to_pylist") else column.dtype).lower()
-    if kind == "object" and hasattr(column, "iloc") and len(column):
-        return str(getattr(column.iloc[0], "dtype", "")) == "uint8"
+    if kind == "object" and hasattr(column, "iloc"):
+        return str(getattr(next(filter(_values.is_given, column), None), "dtype", "")) == "uint8"
     return _BYTE_LISTS.match(kind) is not None
 
 

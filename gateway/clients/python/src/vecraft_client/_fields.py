@@ -9,6 +9,7 @@ from functools import lru_cache
 from typing import Any
 
 from . import _encoded, _values, _vectors
+from ._values import is_given
 from ._warn import warn
 from .errors import InvalidValueError
 from .models import Collection
@@ -16,9 +17,11 @@ from .models import Collection
 VECTORS = ("vector", "embedding", "embeddings", "vectors", "emb", "embs", "vec", "dense_vector")
 _NUMBERED = re.compile(r"(.*?)[\s_.\-\[]*([0-9]{1,7})]?")
 _DIMENSION = re.compile(r"|dim|dimension|d|v|vec|vector|e|emb|embedding|x|f|feature|feat|component")
-_OUTERMOST = re.compile(r"(?<!\\)\.")
 #: So many numbers look like a vector, whatever their name.
 _MANY = 16
+#: A longer text is not the name of a model.
+_NAME_MAX = 60
+_NOT_TAKEN = "{} becomes metadata. If it holds the vectors, name it vector"
 _SCALARS = frozenset({str, int, float, bool, type(None)})
 
 
@@ -63,7 +66,8 @@ class Fields:
     """Renames the fields of the rows of one call to ``id``, ``vector`` and ``text``.
 
     Where the collection embeds texts, a row with a text needs no vector, so that numbers under
-    another name remain metadata. Without ``describe`` the collection is taken to embed them.
+    another name remain metadata. Without ``describe`` the collection is taken to embed them, and
+    texts stay as they are.
     """
 
     def __init__(self, describe: Callable[[], Collection] | None = None) -> None:
@@ -71,23 +75,43 @@ class Fields:
         self._warn = lru_cache(maxsize=_MANY)(warn)
         self._list: Any = None
         self._had_vector = False
+        self._has_usual_column = False
+
+    def awaits_vector(self, given: Mapping[Any, Any]) -> bool:
+        """Takes the first rows; true while only a later one can show where the vectors are."""
+        usual = [given[name] for name in _names(tuple(given)).vectors]
+        if filled := [value for value in usual if is_given(value)]:
+            self._has_usual_column = any(
+                _is_numbers(value) or (isinstance(value, str) and _encoded.vector_of(value))
+                for value in filled
+            )
+            self._had_vector = self._has_usual_column
+            return False
+        if not self.needs_vector() or self.embeds():
+            return False
+        self._had_vector = not usual and is_given(self.named(given).get("vector"))
+        return not self._had_vector
 
     def named(self, given: Mapping[Any, Any]) -> Mapping[Any, Any]:
         """The row with the usual names; the given one is not changed."""
-        given = _encoded.with_unpacked(self._with_named_vectors(given), self._warn)
+        given = self._with_named_vectors(given)
+        if describe := self._describe:
+            given = _encoded.with_unpacked(given, lambda: describe().schema, self._warn)
         if isinstance(vector := given.get("vector"), str):
             given = {**given, "vector": _encoded.vector_of(vector) or vector}
-        elif isinstance(vector, Mapping) and self._describe and self._describe().vectors:
+        elif isinstance(vector, Mapping) and describe and (defined := describe().vectors):
+            if "vector" in defined and defined.keys().isdisjoint(vector) and "" not in vector:
+                vector = {"vector": vector}
             # Qdrant has the named vectors in place of the default one, which has the empty name.
             named = {_vectors.Field(f"{_vectors.PREFIX}{n}"): v for n, v in vector.items() if n}
             given = {**given, **named, "vector": vector.get("")}
-        if "id" in given and _is_given(given.get("vector")):
+        if "id" in given and is_given(given.get("vector")):
             return given
         row = dict(given)
         names = _names(tuple(row))
         if names.id not in (None, "id"):
             self._take_id(row, names.id)
-        if _is_given(row.get("vector")):
+        if is_given(row.get("vector")):
             return row
         if self._has_default_vector() and (vector := self._take_vector(row, names)) is not None:
             row["vector"] = vector
@@ -100,14 +124,14 @@ class Fields:
 
         That applies where nothing would embed or search its text.
         """
-        if _is_given(row.get("vector")):
+        if is_given(row.get("vector")):
             self._had_vector = True
             return row
         columns = [name for name in (*_names(tuple(row)).vectors, self._list) if name in row]
-        inner = row["metadata"] if _is_given(row.get("metadata")) else {}
+        inner = row["metadata"] if is_given(row.get("metadata")) else {}
         if (
             not (columns or self._had_vector)
-            or any(_is_given(row[name]) for name in columns)
+            or any(is_given(row[name]) for name in columns)
             or not (isinstance(row.get("text"), str) and isinstance(inner, Mapping))
             or self.embeds()
             or not self.needs_vector()
@@ -146,12 +170,12 @@ class Fields:
         inner = row.get("metadata")
         fields = {**row, **inner} if isinstance(inner, Mapping) else row
         texts = [str(n) for n, value in fields.items() if isinstance(value, str) and n != "id"]
-        if self._describe is None or not texts or _is_given(row.get("vector")):
+        if self._describe is None or not texts or is_given(row.get("vector")):
             return
         known = self._describe()
-        outermost = {_OUTERMOST.split(path)[0].replace("\\.", ".") for path in known.text_fields}
+        outermost = {_encoded.keys_of(path)[0] for path in known.text_fields}
         if outermost and not (known.dimension or known.vectors) and outermost.isdisjoint(fields):
-            warn(
+            self._warn(
                 f"the first row has none of the text fields {', '.join(sorted(known.text_fields))},"
                 f" so no search finds its words; its texts are in {', '.join(texts[:_MANY])}."
                 " Rename the field, or add it to the text_fields of the collection"
@@ -197,24 +221,27 @@ class Fields:
             if _is_numbers(row[name]) and (not has_text or self._replaces_text(row[name])):
                 return row.pop(name)
         for name in names.vectors:
-            if isinstance(row[name], str) and (numbers := _encoded.vector_of(row[name])):
-                if not (has_text and self.embeds()):
+            if self._describe and isinstance(text := row[name], str):
+                numbers = _encoded.vector_of(text)
+                if numbers and not (has_text and self.embeds()):
                     del row[name]
                     return numbers
-                self._warn(f"{name} becomes metadata. If it holds the vectors, name it vector")
-                inner = row["metadata"] if isinstance(row.get("metadata"), Mapping) else {}
-                row["metadata"] = {name: row.pop(name), **inner}
-                return None
-        if _is_given(row.get("embedding")):
+                if numbers or (len(text) > _NAME_MAX and name != "embedding"):
+                    self._warn(_NOT_TAKEN.format(name))
+                if numbers:
+                    row["metadata"] = {name: row.pop(name), **_encoded.metadata_in(row)}
+                    return None
+        if is_given(row.get("embedding")):
             return row.pop("embedding")
+        if self._has_usual_column and any(not is_given(row[name]) for name in names.vectors):
+            return None
         if names.dimensions and not (has_text and self.embeds()):
             return [row.pop(name) for name in names.dimensions]
-        values = {name: _array_or_same(value) for name, value in row.items()}
-        lists = [
-            name
-            for name, value in values.items()
-            if _is_floats(value) and not str(name).startswith(_vectors.PREFIX)
-        ]
+        others = {n: v for n, v in row.items() if not str(n).startswith(_vectors.PREFIX)}
+        values = {name: value for name, value in others.items() if _is_floats(value)}
+        if not values and self._describe:
+            values = self._floats_in_texts(others, len(others) < len(row) or "vectors" in row)
+        lists = list(values)
         if has_text and (lists or names.dimensions) and self.embeds():
             long = [str(name) for name in lists if len(values[name]) >= _MANY]
             if len(names.dimensions) >= _MANY:
@@ -230,21 +257,26 @@ class Fields:
             self._list = lists[0]
         elif self._list is None:
             return None
-        if isinstance(text := row.get(self._list), str):
-            values[self._list] = _encoded.array_of(text)
-        if not _is_numbers(values.get(self._list)):
+        vector = row.get(self._list)
+        vector = _encoded.array_of(vector) if isinstance(vector, str) else vector
+        if not _is_numbers(vector):
             return None
         del row[self._list]
-        return values[self._list]
+        return vector
 
-
-def _array_or_same(value: Any) -> Any:
-    """The numbers of a text that has floats in brackets."""
-    return (isinstance(value, str) and "." in value and _encoded.array_of(value)) or value
-
-
-def _is_given(value: Any) -> bool:
-    return value is not None and (hasattr(value, "__len__") or not _values.is_missing(value))
+    def _floats_in_texts(self, row: Mapping[Any, Any], has_named: bool) -> dict[Any, list[float]]:
+        """By field. In a row that needs no vector they stay metadata: they may be coordinates."""
+        found = {
+            name: numbers
+            for name, value in row.items()
+            if isinstance(value, str)
+            and "." in value
+            and len(numbers := _encoded.array_of(value) or []) > 1
+        }
+        if found and (has_named or not self.needs_vector()):
+            self._warn(_NOT_TAKEN.format(next(iter(found))))
+            return {}
+        return found
 
 
 def _is_numbers(value: Any) -> bool:
@@ -266,14 +298,17 @@ def _is_floats(value: Any) -> bool:
     )
 
 
-def with_plain_columns(row: dict[Any, Any]) -> dict[Any, Any]:
-    """The row of a table, where a column that only has the name of a record's field is metadata."""
+def with_plain_columns(row: dict[Any, Any], unpacks: bool = False) -> dict[Any, Any]:
+    """The row of a table, where a column that only has the name of a record's field is metadata.
+
+    JSON text in ``metadata`` stays in its place if the caller ``unpacks`` it.
+    """
     plain = {
         name: row.pop(name)
         for name, kind in (("collection", ()), ("metadata", Mapping), ("text", str))
-        if _is_given(row.get(name))
+        if is_given(row.get(name))
         and not isinstance(row[name], kind)
-        and not (name == "metadata" and _encoded.is_object(row[name]))
+        and not (unpacks and name == "metadata" and _encoded.is_object(row[name]))
     }
     if plain:
         inner = row.get("metadata")

@@ -60,6 +60,18 @@ def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[A
     return (_joined(rows, given) if given else rows), total
 
 
+def can_be_read_again(data: Any) -> bool:
+    """Whether an argument of ``rows_of`` is known to give the same rows each time."""
+    if isinstance(data, Mapping):
+        return all(can_be_read_again(column) for column in data.values())
+    # A relation of DuckDB is a query, whose connection has one result at a time.
+    kind = type(data)
+    is_table = (hasattr(kind, "shape") or hasattr(kind, "schema_arrow")) and not hasattr(
+        kind, "fetchall"
+    )
+    return data is None or is_table or isinstance(data, (list, tuple))
+
+
 def _require_order(column: Any, field: str, rows: int | None) -> None:
     if isinstance(column, (set, frozenset)) and len(column) > 1:
         raise _values.refused(f"a set has no order; give the {field} as a list", field)
@@ -140,7 +152,7 @@ def _rows(data: Any) -> Iterator[Any]:
     if _tables.is_column(data):
         return _column_rows(data)
     if (rows := _tables.table_rows(data)) is not None:
-        return map(with_plain_columns, rows)
+        return (with_plain_columns(row, unpacks=True) for row in rows)
     if isinstance(data, (Upsert, Mapping)):
         return iter([data])
     if _is_matrix(data):

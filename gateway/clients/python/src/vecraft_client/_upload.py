@@ -14,7 +14,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache
-from itertools import islice
+from itertools import chain, islice
 from pathlib import Path
 from typing import Any
 
@@ -25,8 +25,8 @@ from ._copies import Copies
 from ._fields import Fields
 from ._outcome import Tries
 from ._progress import Progress
-from ._row_numbers import RowNumbers
-from ._rows import rows_of
+from ._row_numbers import Read, RowNumbers, Rows
+from ._rows import can_be_read_again, rows_of
 from ._sync import Operations
 from ._types import Json
 from ._warn import warn
@@ -49,6 +49,8 @@ _TEXT_BYTES = 256 << 10
 
 #: How long requests are repeated while the server is busy or away, and none of them gets further.
 _PATIENCE_SECONDS = 120.0
+#: So many rows are kept in memory at most, until one of them shows where the vectors are.
+_AHEAD = 10_000
 _BUCKETS = 256
 _RECORD = re.compile(r"vectors\[(\d+)]\.?(.*)")
 
@@ -128,8 +130,17 @@ def upload(
         identity = client.get_collection(collection).raw.get("id", collection)
         tenant = f"/{client._tenant}" if client._tenant else ""
         saved = Checkpoint(Path(checkpoint), f"{identity}{tenant}")
-    return _Upload(client, collection, skip_bad_rows, start, saved).run(
-        islice(rows, start, None), concurrency, Progress(total, start, progress)
+    run = _Upload(client, collection, skip_bad_rows, start, saved)
+
+    def read_all() -> Iterator[Rows]:
+        return run.numbered(islice(rows_of(data, vectors)[0], start, None))
+
+    again = ids is None and can_be_read_again(data) and can_be_read_again(vectors)
+    return run.run(
+        islice(rows, start, None),
+        read_all if again else None,
+        concurrency,
+        Progress(total, start, progress),
     )
 
 
@@ -148,6 +159,11 @@ class _Batch:
     start: int
     end: int = 0
     rows: dict[str, _Row] = field(default_factory=dict)
+    #: By id, the replaced rows in their order. The last one returns if its successor is refused.
+    displaced: dict[str, list[_Row]] = field(default_factory=dict)
+
+    def numbered(self) -> Rows:
+        return {row.id: row.json for row in self.rows.values() if row.is_numbered}
 
 
 class _Upload:
@@ -169,8 +185,8 @@ class _Upload:
         self._run = uuid.uuid4().hex
         self._write: Callable[[array[float]], bytes] = _values.packed_json
         self._ids = _SeenIds()
-        self._numbers = RowNumbers(client, collection)
         describe = cache(lambda: client.get_collection(collection))
+        self._numbers = RowNumbers(client, collection, describe)
         self._fields = Fields(describe)
         self._copies = Copies(describe)
         self._warnings = _Warnings()
@@ -184,14 +200,23 @@ class _Upload:
         self._rejected: list[RejectedRow] = []
         self._conflicts: list[int] = []
 
-    def run(self, rows: Iterator[Any], concurrency: int, progress: Progress) -> UploadResult:
+    def numbered(self, rows: Iterator[Any]) -> Iterator[Rows]:
+        """The good rows without ids as they would be sent, in a pass that sends nothing."""
+        trial = _Upload(self._client, self._collection, True, self._start, None)
+        # They show each warning once.
+        trial._fields, trial._copies = self._fields, self._copies
+        return (batch.numbered() for batch in trial._batches(rows))
+
+    def run(
+        self, rows: Iterator[Any], read_all: Read | None, concurrency: int, progress: Progress
+    ) -> UploadResult:
         began = time.monotonic()
         pool = ThreadPoolExecutor(max(1, concurrency), "vecraft-upload")
         try:
-            for count, batch in enumerate(self._unstored(self._batches(rows), progress)):
-                self._numbers.require_apart_from_stored(
-                    {row.id: row.json for row in batch.rows.values() if row.is_numbered}
-                )
+            for count, batch in enumerate(
+                self._unstored(self._batches(self._surveyed(rows)), progress)
+            ):
+                self._numbers.require_apart_from_stored(batch.numbered(), read_all)
                 if any(not batch.rows.keys().isdisjoint(sent.rows) for sent in self._sent.values()):
                     # A later row must not be overtaken by an earlier one with its id.
                     self._collect(0, progress)
@@ -242,6 +267,18 @@ class _Upload:
                 )
             yield batch
 
+    def _surveyed(self, rows: Iterator[Any]) -> Iterator[Any]:
+        """The rows, read ahead up to the first vector, so that early gaps decide nothing."""
+        ahead = []
+        for given in islice(rows, _AHEAD):
+            if not (isinstance(given, Mapping) and self._fields.awaits_vector(given)):
+                ahead.append(given)
+                break
+            # A generator may reuse its dictionary.
+            ahead.append(dict(given))
+        yield from ahead
+        yield from rows
+
     def _batches(self, rows: Iterator[Any]) -> Iterator[_Batch]:
         batch = _Batch(self._start)
         size = texts = 0
@@ -251,7 +288,8 @@ class _Upload:
                 self._ids.add(row.id, number)
                 self._numbers.add(row.id, row.is_numbered)
                 # A later row takes the place of an earlier one with its id.
-                batch.rows.pop(row.id, None)
+                if earlier := batch.rows.pop(row.id, None):
+                    batch.displaced.setdefault(row.id, []).append(earlier)
                 batch.rows[row.id] = row
                 size += len(row.json)
                 texts += not row.json.startswith(_writes.VECTOR_PREFIX) and self._fields.embeds()
@@ -364,7 +402,7 @@ class _Upload:
         if at[2] == "vector" and error.code == "invalid_argument" and packed:
             # Servers of earlier releases take arrays of numbers alone.
             self._write = _values.vector_json
-            for row in rows:
+            for row in chain(rows, *(batch.displaced.get(row.id, ()) for row in rows)):
                 row.json = _writes.unpacked(row.json)
             return
         row = rows[int(at[1])]
@@ -372,6 +410,8 @@ class _Upload:
         if not self._reject(row.number, row.id, error):
             raise error
         del batch.rows[row.id]
+        if before := batch.displaced.get(row.id):
+            batch.rows[row.id] = before.pop()
 
     def _collect(self, most: int, progress: Progress) -> None:
         """Waits until no more than so many batches are in flight."""

@@ -181,6 +181,11 @@ def _nested(converter: _Converter, value: Mapping[str, Any], field: str) -> dict
     return result
 
 
+def is_given(value: Any) -> bool:
+    """Whether a cell has a value. An array has one, whatever is in it."""
+    return value is not None and (hasattr(value, "__len__") or not is_missing(value))
+
+
 def metadata_of(value: Mapping[str, Any] | None, field: str = "metadata") -> dict[str, Any]:
     """Metadata as JSON has it. NaN, NaT and NA are null; a time is RFC 3339 text."""
     return {} if value is None else _nested(_METADATA, value, field)
