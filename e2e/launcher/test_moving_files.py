@@ -20,6 +20,7 @@ import pyarrow.feather
 import pyarrow.parquet as pq
 import pytest
 
+from moving_page import blocks
 from target import Stored, Target, metadata
 
 A, B = [0.5, 1.0, 2.0], [3.0, -1.0, 0.25]
@@ -84,7 +85,14 @@ def test_bad_rows_are_listed_with_their_files(target: Target) -> None:
     assert "--skip-bad-rows leaves such rows out" in target.refusal(first)
     name = target.name()
     done = target.server.run(
-        "import", first, second, "--collection", name, "--skip-bad-rows", "--json"
+        "import",
+        first,
+        second,
+        "--collection",
+        name,
+        "--skip-bad-rows",
+        "--duplicates=last",
+        "--json",
     )
     result = json.loads(done.stdout)
     assert (result["imported"], result["duplicates"], result["rejected"]) == (2, 1, 4)
@@ -98,6 +106,36 @@ def test_bad_rows_are_listed_with_their_files(target: Target) -> None:
     assert target.stored(name) == {"a": ([0, 1], {})}
 
 
+@pytest.mark.parametrize(
+    "ids", few({"numbers": [1, 2], "nested": [{"$oid": "a"}, {"$oid": "b"}]}, "numbers")
+)
+def test_parts_with_equal_ids_are_refused(ids: list[Any], target: Target) -> None:
+    folder = target.directory / "parts"
+    folder.mkdir()
+    pq.write_table(pa.table({"vector": [A, A], "id": ids}), folder / "a.parquet")
+    pq.write_table(pa.table({"vector": [B], "id": ids[1:]}), folder / "b.parquet")
+    assert re.search("row 0 of .*b.parquet repeats row 1 of .*a.parquet", target.refusal(folder))
+
+
+@pytest.mark.parametrize(
+    "kind", few({"list": pa.list_(pa.float32()), "large": pa.large_list(pa.float32())}, "list")
+)
+def test_lists_of_floats_keep_their_rows_across_batches(kind: Any, target: Target) -> None:
+    vectors = np.random.default_rng(0).standard_normal((700, 300), "f4").tolist()
+    bad = {0: None, 217: [], 218: None, 436: [*vectors[0][1:], None], 699: None}
+    column = pa.array([bad.get(n, vector) for n, vector in enumerate(vectors)], kind)
+    table = pa.table({"vector": column, "id": range(700)})
+    file = target.directory / "rows.parquet"
+    with pq.ParquetWriter(file, table.schema, data_page_size=10_000) as writer:
+        for part in (table[:500], table[:0], table[500:]):
+            writer.write_table(part)
+    stored = target.imported(file, "--skip-bad-rows")
+    assert {id: np.array(v, "f4").tolist() for id, (v, _) in stored.items()} == {
+        str(n): v for n, v in enumerate(vectors) if n not in bad
+    }
+    assert "Left out as bad rows: 5." in target.printed
+
+
 def test_the_vectors_of_spark_are_read_in_both_forms(target: Target) -> None:
     dense = {"type": 1, "size": None, "indices": None, "values": A}
     sparse = {"type": 0, "size": 3, "indices": [2], "values": [4.0]}
@@ -105,6 +143,15 @@ def test_the_vectors_of_spark_are_read_in_both_forms(target: Target) -> None:
     hint = re.search(r"use (--vector-field) (\S+)", target.refusal(file))
     assert hint
     assert target.imported(file, *hint.groups()) == {"1": (A, {}), "2": ([0, 0, 4], {})}
+
+
+@LAST
+def test_a_page_of_the_recipe_for_chroma_has_room_for_the_largest_vectors(target: Target) -> None:
+    [recipe] = blocks("Chroma", "python")
+    [size] = {int(number) for number in re.findall(r"(?:limit=|count\(\), )(\d+)", recipe)}
+    vectors = np.random.default_rng(0).standard_normal((size, 4_096), "f4") / 64
+    page = {"ids": list(map(str, range(size))), "embeddings": vectors.tolist()}
+    assert len(target.imported(target.text("a.jsonl", json.dumps(page)), "--limit=2")) == 2
 
 
 def test_an_address_gets_the_way_through_upload(target: Target) -> None:
@@ -237,7 +284,14 @@ def test_an_export_to_parquet_is_read_by_duckdb_and_imported_as_it_was(target: T
     source = target.new(dimension=3, vectors=named, text_fields=["text"], tenancy=True)
     source.tenant("other").upsert([{"id": "x", "vector": A}])
     rows = [
-        {"id": "a", "vector": A, "text": "Größe", "year": 1999, "vectors": {"terms": {7: 0.5}}},
+        {
+            "id": "a",
+            "vector": A,
+            "text": "Größe",
+            "year": 1999,
+            "zero": -0.0,
+            "vectors": {"terms": {7: 0.5}},
+        },
         {"id": "b", "metadata": {"metadata": '{"n": 1}'}, "vectors": {"image": B}},
     ]
     source.tenant("acme").upsert(rows)
@@ -254,3 +308,4 @@ def test_an_export_to_parquet_is_read_by_duckdb_and_imported_as_it_was(target: T
         for each in (source, copy)
     )
     assert before == after and len(after) == 2
+    assert str(after["a"][2]["zero"]) == "-0.0"

@@ -39,6 +39,8 @@ class Case:
     refusal: str = ""
     warning: str = ""
     """Without one, nothing is warned of."""
+    last_warning: str = ""
+    """Of the server, which follows that of the client."""
     before: Rows = field(default_factory=list)
     """Rows that another call has written first."""
     options: tuple[str, ...] = ()
@@ -46,6 +48,10 @@ class Case:
     """Of `upload`, with the effect of the options."""
     typed: bool = True
     """Whether the columns of a table can hold the rows, whose missing fields become nulls."""
+    in_csv: bool = True
+    """False where a list must differ from a text that looks like one."""
+    definition: dict[str, Any] = field(default_factory=dict)
+    """Of a collection that exists before the call, besides its dimension."""
 
 
 PART = [{"doc_id": "a", "vector": A}, {"doc_id": "b", "vector": B}]
@@ -56,6 +62,35 @@ GAPS = [
     {"id": "b", "text": "two", "embedding": B},
     {"id": "c", "text": "three", "embedding": None},
 ]
+
+PLACE = "(52.5,13.4)"
+MANY = [{"vector": [1.0, float(n), 0.0]} for n in range(1_100)]
+MORE = [{"vector": [3.0, float(n), 0.0]} for n in range(1_000)]
+FLOATS = np.random.default_rng(0).standard_normal(64).astype("f4").tolist()
+UNFIT = {
+    "another type": '"year": "unknown"',
+    "a fraction": '"year": [1.5]',
+    "another type further down": '"by": {"age": true}',
+    "no time": '"seen": "never"',
+    "infinity": '"score": [Infinity]',
+    "too many levels": f'"deep": {"[" * 40}{"]" * 40}',
+}
+
+
+def numbered(rows: Rows) -> Stored:
+    return {
+        str(n): (row["vector"], {name: row[name] for name in row.keys() - {"vector"}})
+        for n, row in enumerate(rows)
+    }
+
+
+def labelled(*vectors: list[float]) -> Rows:
+    return [{"vector": vector, "text": "n/a"} for vector in vectors]
+
+
+def titled(*vectors: list[float]) -> Rows:
+    return [{"vector": vector, "text": f"title {n}"} for n, vector in enumerate(vectors)]
+
 
 CASES = {
     "row numbers of another part": Case(
@@ -103,7 +138,7 @@ CASES = {
         [{"id": 1, "text": "a", "embedding": packed(A)}], {"1": (A, {"text": "a"})}
     ),
     "the only text of floats": Case([{"id": 1, "minilm": str(A)}], {"1": (A, {})}),
-    "base64 of other floats": Case(
+    "base64 of tiny floats": Case(
         [{"id": 1, "vector": packed([0.01, 0.02, 0.03] * 2, "<f2")}], {}, "number"
     ),
     "a late vector": Case(
@@ -138,6 +173,96 @@ CASES = {
         [{"id": 1, "vector": A, "metadata": "{'year': 1999}"}],
         {"1": (A, {"metadata": "{'year': 1999}"})},
         warning="not unpacked, because it is not JSON.*json.dumps",
+    ),
+    "several names of vectors": Case(
+        [{"id": 1, "values": C, "vec": B, "embedding": A}],
+        {"1": (A, {"values": C, "vec": B})},
+        in_csv=False,
+    ),
+    "a gap next to another list": Case(
+        [{**row, "values": C} for row in GAPS[:2]],
+        {"a": (None, {"text": "one", "values": C}), "b": (B, {"text": "two", "values": C})},
+        warning="although other (records|rows) have one",
+        in_csv=False,
+    ),
+    "coordinates next to a list": Case(
+        [{"id": 1, "loc": PLACE, "features": A}], {"1": (A, {"loc": PLACE})}, in_csv=False
+    ),
+    "coordinates next to a text field": Case(
+        [{"id": 1, "title": "Berlin", "loc": PLACE}],
+        {"1": (None, {"title": "Berlin", "loc": PLACE})},
+        warning="loc becomes metadata",
+        last_warning="a record has no vector",
+        definition={"text_fields": ["title"]},
+        in_csv=False,
+    ),
+    "a first row without the field of the vectors": Case(
+        [{"id": "a", "text": "one"}, GAPS[1]],
+        {"a": (None, {"text": "one"}), "b": (B, {"text": "two"})},
+        warning="although other (records|rows) have one",
+        typed=False,
+    ),
+    **{
+        f"JSON text with {name}": Case(
+            [{"id": 1, "vector": A, "payload": f'{{{unfit}, "n": 1}}'}],
+            {"1": (A, {"payload": f'{{{unfit}, "n": 1}}', "n": 1})},
+            warning=r"field \w+ of payload is not unpacked",
+            definition={"schema": {"year": "integer", "by.age": "float", "seen": "datetime"}},
+            typed=name == "another type",
+        )
+        for name, unfit in UNFIT.items()
+    },
+    "JSON text in a record that is large without it": Case(
+        [{"id": 1, "vector": A, "a": "a" * 700_000, "payload": json.dumps({"b": "b" * 200_000})}],
+        {"1": (A, {"a": "a" * 700_000, "payload": json.dumps({"b": "b" * 200_000})})},
+        warning="payload is not unpacked, because the record would have more than",
+        typed=False,
+    ),
+    "JSON text next to a list in metadata": Case(
+        [{"id": 1, "vector": A, "payload": YEAR, "metadata": [1, 2]}],
+        {"1": (A, {"payload": YEAR, "year": 1999, "metadata": [1, 2]})},
+        typed=False,
+    ),
+    "base64 of 16-bit floats": Case(
+        [{"id": 1, "vector": packed(FLOATS, "<f2")}], {}, "not a(n array of| sequence of)? number"
+    ),
+    "another part after equal rows": Case(
+        MANY[:1_000] + [{"vector": [2.0, float(n), 0.0]} for n in range(1_100)],
+        numbered(MANY + MORE),
+        "row numbers replace other records",
+        before=MANY + MORE,
+        typed=False,
+    ),
+    "a late row of another part": Case(
+        [*MANY[:-1], {"vector": C}],
+        numbered([*MANY[:-1], {"vector": C}]),
+        warning="row numbers replace other records.* 1099",
+        before=MANY,
+        typed=False,
+    ),
+    "the same rows in reverse order": Case(
+        MANY[::-1], numbered(MANY[::-1]), before=MANY[:1_000], typed=False
+    ),
+    "another part with the same placeholder": Case(
+        labelled(C, [5.0, 2.0, 1.0]),
+        numbered(labelled(A, B)),
+        "row numbers replace other records",
+        before=labelled(A, B),
+        typed=False,
+    ),
+    "the same texts with other vectors": Case(
+        titled(C, [5.0, 2.0, 1.0]),
+        numbered(titled(C, [5.0, 2.0, 1.0])),
+        warning="row numbers replace other records",
+        before=titled(A, B),
+        typed=False,
+    ),
+    "bad rows with the id of a good one": Case(
+        [{"id": "a", "vector": v} for v in (B, A, [0.0] * 3, [0.0] * 3)]
+        + [{"id": "b", "vector": B}],
+        {"a": (A, {}), "b": (B, {})},
+        options=("--skip-bad-rows",),
+        keywords={"skip_bad_rows": True},
     ),
     "bad rows that are skipped": Case(
         [{"id": n, "vector": v} for n, v in enumerate([[1.0, 2.0], A, [], [0.0] * 3, B])],
@@ -183,16 +308,21 @@ WRITERS: list[Callable[[Rows, Path], Any]] = [
     csv_by_duckdb,
 ]
 
+
+def writers_of(case: Case) -> list[Callable[[Rows, Path], Any]]:
+    return [w for w in WRITERS if case.in_csv or w is not csv_by_duckdb] if case.typed else [lines]
+
+
 # The writers take turns in CI, and each has all cases in the last tier.
 RUNS = [
     pytest.param(
         case,
         writer,
         id=f"{name}-{writer.__name__}",
-        marks=[] if not case.typed or turn == number % len(WRITERS) else [pytest.mark.last_tier],
+        marks=[] if turn == number % len(writers_of(case)) else [pytest.mark.last_tier],
     )
     for number, (name, case) in enumerate(CASES.items())
-    for turn, writer in enumerate(WRITERS if case.typed else [lines])
+    for turn, writer in enumerate(writers_of(case))
 ]
 
 
@@ -204,15 +334,18 @@ def without_nulls(stored: Stored) -> Stored:
 
 
 def assert_warned(case: Case, shown: list[str]) -> None:
-    assert len(shown) == bool(case.warning), shown
-    assert all(re.search(case.warning, warning) for warning in shown), shown
+    expected = [warning for warning in (case.warning, case.last_warning) if warning]
+    assert len(shown) == len(expected), shown
+    assert all(map(re.search, expected, shown)), shown
 
 
 @pytest.mark.parametrize(("case", "writer"), RUNS)
 def test_import(case: Case, writer: Callable[[Rows, Path], Any], target: Target) -> None:
     name, file = target.name(), target.directory / "rows"
-    if case.before:
-        target.db.create_collection(name, dimension=3, shards=1).upload(case.before)
+    if case.before or case.definition:
+        target.db.create_collection(name, dimension=3, shards=1, **case.definition).upload(
+            case.before
+        )
     writer(case.rows, file)
     done = target.server.run(
         "import", file, "--collection", name, "--no-wait", *case.options, code=bool(case.refusal)
@@ -230,7 +363,7 @@ def test_import(case: Case, writer: Callable[[Rows, Path], Any], target: Target)
     ("case", "writer"), [run.values for run in RUNS], ids=[run.id for run in RUNS]
 )
 def test_upload(case: Case, writer: Callable[[Rows, Path], Any], target: Target) -> None:
-    collection = target.new(dimension=3)
+    collection = target.new(dimension=3, **case.definition)
     collection.upload(case.before)
     data = writer(case.rows, target.directory / "rows")
     with warnings.catch_warnings(record=True) as shown:
@@ -276,3 +409,29 @@ def test_an_object_in_place_of_the_vector_holds_named_vectors(target: Target) ->
     target.uploaded(rows, vectors=json.loads(hint[1]))
     for name in target.names[-2:]:
         assert target.db.client.get(name, "1", consistency_level="strong").vectors == {"d": A}
+
+
+def test_a_sparse_vector_may_be_called_vector(target: Target) -> None:
+    sparse, named = {"indices": [1], "values": [0.5]}, {"vector": {"kind": "sparse"}}
+    rows = lines([{"id": 1, "vector": sparse}], target.directory / "rows")
+    target.imported(target.directory / "rows", "--vectors", json.dumps(named))
+    target.uploaded(rows, vectors=named)
+    for name in target.names:
+        stored = target.db.client.get(name, "1", consistency_level="strong")
+        assert stored.vectors == {"vector": sparse}
+
+
+def test_rows_that_are_read_once_are_all_compared_with_the_stored_ones(target: Target) -> None:
+    collection = target.new(dimension=3)
+    collection.upload(MANY)
+    with pytest.warns(vecraft.VecraftWarning, match="row numbers replace other records.* 1099"):
+        collection.upload(iter([*MANY[:-1], {"vector": C}]))
+    with pytest.raises(vecraft.VecraftError, match="row numbers replace other records"):
+        collection.upload(iter(OTHER_PART))
+
+
+def test_an_upsert_of_a_table_stores_its_texts_as_they_are(target: Target) -> None:
+    fields = {"title": "Berlin", "loc": PLACE, "emb": PLACE, "metadata": YEAR, "payload": YEAR}
+    collection = target.new(text_fields=["title"], schema={"year": "keyword"})
+    collection.upsert(pa.Table.from_pylist([{"id": "a", **fields}]))
+    assert target.stored(collection.name) == {"a": (None, fields)}

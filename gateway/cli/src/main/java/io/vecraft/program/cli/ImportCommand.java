@@ -70,7 +70,7 @@ final class ImportCommand extends RecordsCommand {
       paramLabel = "WHAT",
       description =
           "Of records with the same id: 'last' keeps the last one, 'refuse' writes nothing."
-              + " Default: last, but row numbers that would replace other records are refused.")
+              + " Default: last, but the records of another file are not replaced.")
   Optional<Duplicates> duplicates = Optional.empty();
 
   @Option(

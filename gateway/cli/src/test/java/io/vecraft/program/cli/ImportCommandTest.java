@@ -307,6 +307,49 @@ class ImportCommandTest {
   }
 
   @Test
+  void anEmptyRankingOverlapsWithNoHits(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("unranked.jsonl"), "{\"vector\":[1,0]}\n");
+    assertThat(call("import", file.toString())).as("%s", err).isZero();
+    String old = "--variants={\"name\":\"old\",\"rankings\":[[]]}";
+    assertThat(
+            call("evaluate", "unranked", file.toString(), old, "--level=strong", "--at-least=0.9"))
+        .isEqualTo(ExitCodes.FAILURE);
+    assertThat(out.toString()).contains("0.000");
+  }
+
+  @Test
+  void anIdOfTwoFilesIsRefusedAndIsMissingInAVerification(@TempDir Path directory)
+      throws Exception {
+    Files.writeString(directory.resolve("1.csv"), "id,vector\na,1 0\nb,0 1\nb,0 2\n");
+    Files.writeString(directory.resolve("2.jsonl"), "{\"id\":\"a\",\"vector\":[1,1]}\n");
+    String files = directory + "/*";
+    assertThat(call("import", files, "--collection=both")).isEqualTo(ExitCodes.FAILURE);
+    assertThat(err.toString())
+        .contains("several files: 1 (", "2.jsonl repeats line 2 of", "--duplicates last");
+    assertThat(exists("both")).isFalse();
+    assertThat(call("import", files, "--collection=both", "--duplicates=last")).isZero();
+    assertThat(call("import", files, "--collection=both", "--duplicates=last", "--verify"))
+        .isZero();
+    assertThat(call("import", files, "--collection=both", "--verify")).isEqualTo(ExitCodes.FAILURE);
+    assertThat(out.toString()).contains("missing     a (line 2 of").doesNotContain("missing     b");
+  }
+
+  @Test
+  void theRowNumbersOfEachFileAreComparedWithTheStoredRecords(@TempDir Path directory)
+      throws Exception {
+    String rows =
+        IntStream.range(0, 500).mapToObj("1 %d\n"::formatted).collect(Collectors.joining());
+    String a = Files.writeString(directory.resolve("a.csv"), "vector\n" + rows).toString();
+    String b = Files.writeString(directory.resolve("b.csv"), "vector\n2 1\n").toString();
+    String c = Files.writeString(directory.resolve("c.csv"), "vector\n3 1\n").toString();
+    assertThat(call("import", a, b, "--collection=each")).as("%s", err).isZero();
+    assertThat(call("import", a, c, "--collection=each")).isEqualTo(ExitCodes.FAILURE);
+    assertThat(err.toString()).contains("such as that with id 500");
+    assertThat(call("import", b, a, "--collection=each")).as("%s", err).isZero();
+    assertThat(err.toString()).doesNotContain("warning");
+  }
+
+  @Test
   void aCutExportIsRefusedAndAnotherEndingIsWarnedOf(@TempDir Path directory) throws Exception {
     Path source =
         Files.writeString(directory.resolve("whole.csv"), "id,vector\na,1 0\nb,0 1\nc,1 1\n");

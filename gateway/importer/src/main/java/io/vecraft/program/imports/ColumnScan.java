@@ -51,6 +51,7 @@ final class ColumnScan {
   private int decimals = -1;
   private boolean decimalsDiffer;
   private String odd = "";
+  private Optional<TableInput> oddTable = Optional.empty();
   private long oddRow;
 
   /** Whether a cell holds no value in a column of the type; empty for a type that is not known. */
@@ -64,10 +65,21 @@ final class ColumnScan {
     return value.length() <= 8 && MISSING.contains(FieldNames.lower(value));
   }
 
+  /** Takes a cell of a table, and keeps the place of the first one that is no number. */
+  void add(String cell, boolean isText, TableInput table, long row) {
+    boolean wereNumbers = numbers;
+    add(cell, isText);
+    if (wereNumbers && !numbers) {
+      odd = cell.strip();
+      oddTable = Optional.of(table);
+      oddRow = row;
+    }
+  }
+
   /**
    * @param isText whether the file itself says that the cell is text
    */
-  void add(String cell, boolean isText, long row) {
+  void add(String cell, boolean isText) {
     String value = cell.strip();
     if (NEVER_VALUES.contains(value)) {
       return;
@@ -82,8 +94,6 @@ final class ColumnScan {
     if (numbers) {
       numbers = !isText && addNumber(value);
       marks.add(value);
-      odd = numbers ? odd : value;
-      oddRow = numbers ? oddRow : row;
     }
   }
 
@@ -199,9 +209,11 @@ final class ColumnScan {
               .map(value -> "'" + value + "' may have decimals or thousands")
               .orElse("some end in 0, as versions do"));
     }
-    return isNumberLike(odd)
-        ? Optional.of("%s has '%s'".formatted(table.place(oddRow), odd))
-        : Optional.empty();
+    return oddTable
+        .filter(_ -> isNumberLike(odd))
+        .map(its ->
+            "%s%s has '%s'"
+                .formatted(its.place(oddRow), its.equals(table) ? "" : " of " + its.name(), odd));
   }
 
   /** Whether a value is written like a number, but for an exponent or zeros in front. */

@@ -7,7 +7,6 @@ import io.vecraft.program.failure.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,13 +36,21 @@ final class ColumnTypes {
   private final Optional<FieldType>[] types;
   private final char[] marks;
   private final List<String> notices = new ArrayList<>();
-  private final Map<String, FieldType> chosenTypes = new HashMap<>();
+
   private OptionalInt id;
   private long rowCount;
   private boolean hasEscapes;
 
+  /**
+   * @param shared the scans of the metadata columns of all tables of the import, by name
+   */
   @SuppressWarnings("unchecked")
-  ColumnTypes(TableInput table, TableHeader header, TableColumns columns, ImportOptions options) {
+  ColumnTypes(
+      TableInput table,
+      TableHeader header,
+      TableColumns columns,
+      ImportOptions options,
+      Map<String, ColumnScan> shared) {
     this.table = table;
     this.header = header;
     this.columns = columns;
@@ -59,8 +66,9 @@ final class ColumnTypes {
     Arrays.fill(types, Optional.empty());
     Arrays.fill(marks, '.');
     for (int column = 0; column < width; column++) {
-      scans[column] = new ColumnScan();
       String name = columns.names().get(column);
+      scans[column] =
+          name.isEmpty() ? new ColumnScan() : shared.computeIfAbsent(name, _ -> new ColumnScan());
       // A number has no words, so a title such as 1984 has to stay a text.
       declared.add(
           shape.textFields().contains(name)
@@ -98,7 +106,6 @@ final class ColumnTypes {
         throw e;
       }
     }
-    decide();
   }
 
   private boolean isTaken(TableInput.Row row) {
@@ -117,7 +124,7 @@ final class ColumnTypes {
     for (int column = 0; column < scans.length; column++) {
       if (!isVector(column)) {
         String cell = row.cell(column);
-        scans[column].add(cell, row.texts().contains(column), row.number());
+        scans[column].add(cell, row.texts().contains(column), table, row.number());
         if (table.isTabSeparated() && !hasEscapes && ESCAPE.matcher(cell).find()) {
           hasEscapes = true;
           notices.add(
@@ -171,7 +178,7 @@ final class ColumnTypes {
     return columns.vector().orElse(-1) == column;
   }
 
-  private void decide() {
+  private void chooseTypes() {
     boolean commas = Arrays.stream(scans).anyMatch(scan -> scan.marks().isComma());
     boolean points =
         table.isCommaSeparated() || Arrays.stream(scans).anyMatch(scan -> scan.marks().isPoint());
@@ -200,7 +207,7 @@ final class ColumnTypes {
                 .formatted(name, ShellWords.quoted(name + "=bool")));
       }
       if (!name.isEmpty() && kind != ColumnScan.Kind.EMPTY) {
-        chosenTypes.put(name, kind.type().orElse(FieldType.KEYWORD));
+
         chosen.add(
             Vectors.shortened(name)
                 + " "
@@ -244,17 +251,17 @@ final class ColumnTypes {
   }
 
   /**
-   * What the scan has found.
+   * Chooses the types, once all tables of the import have been scanned.
    *
    * @param earlier the notices about the table and its columns
    */
-  Outline outline(List<String> earlier) {
+  Outline decide(List<String> earlier) {
+    chooseTypes();
     long withId = id.isPresent() ? scans[id.getAsInt()].filled() : 0;
     return new Outline(
         rowCount,
         IdSource.of(withId, rowCount),
         columns.vector().isPresent() || columns.dimensions().isPresent(),
-        chosenTypes,
         Stream.concat(earlier.stream(), notices.stream()).toList(),
         Optional.empty());
   }

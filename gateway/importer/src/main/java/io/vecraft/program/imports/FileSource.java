@@ -78,8 +78,7 @@ final class FileSource implements RecordSource {
 
   private Optional<ImportRecord> read() {
     for (var next = nextRow(); next.isPresent(); next = nextRow()) {
-      Place own = next.get().place();
-      Place place = new Place(own.unit(), own.number(), part, parts.get(part).name());
+      Place place = next.get().place().in(part, parts.get(part).name());
       firstPlaces.putIfAbsent(part, place);
       try {
         Optional<ImportRecord> record = record(next.get(), place, row++);

@@ -32,7 +32,7 @@ final class FolderFields {
     Map<String, ColumnScan> scans = new TreeMap<>();
     for (Map<String, String> row : cells) {
       row.forEach(
-          (name, cell) -> scans.computeIfAbsent(name, _ -> new ColumnScan()).add(cell, false, 0));
+          (name, cell) -> scans.computeIfAbsent(name, _ -> new ColumnScan()).add(cell, false));
     }
     if (!scans.isEmpty()) {
       notices.accept("The folders give the fields %s.".formatted(FieldNames.list(scans.keySet())));

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
@@ -127,10 +126,10 @@ final class JsonReader implements RecordReader {
             rows,
             IdSource.of(withId, objects),
             columns.isPresent(),
-            Map.of(),
             notices,
             columns.others().passedOver()),
-        () -> new JsonReader(file, options, text, columns, false));
+        () -> new JsonReader(file, options, text, columns, false),
+        () -> new JsonReader(file, options, text, columns, true));
   }
 
   private JsonReader(

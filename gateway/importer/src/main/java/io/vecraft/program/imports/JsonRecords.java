@@ -209,7 +209,8 @@ final class JsonRecords {
   private void moveNamedVectors(ObjectNode object, String where) {
     if (!(vectorField.get(object).orElse(object.missingNode()) instanceof ObjectNode named)
         || isOfSpark(named)
-        || (isJson && named.has("0"))) {
+        || (isJson && named.has("0"))
+        || isSparseVector(named)) {
       return;
     }
     vectorField.take(object);
@@ -222,6 +223,14 @@ final class JsonRecords {
         throw undefined(name, value, where);
       }
     });
+  }
+
+  /** The field of the default vector may have the name of a sparse one. */
+  private boolean isSparseVector(ObjectNode value) {
+    Set<String> defined = options.shape().vectors();
+    return FieldNames.find(defined, options.vectorField()).isPresent()
+        && FieldNames.of(value).stream()
+            .noneMatch(name -> name.isEmpty() || defined.contains(name));
   }
 
   private ImportException undefined(String name, JsonNode value, String where) {
@@ -255,15 +264,25 @@ final class JsonRecords {
     if (given.isPresent()) {
       return Optional.of(vector(given.get(), options.vectorField(), where));
     }
-    for (String name : columns.fields()) {
-      JsonNode value = object.path(name);
+    Optional<String> column = columns.field().filter(object::has);
+    if (column.isPresent()) {
+      JsonNode value = object.path(column.get());
       if (value.isNull()) {
-        object.remove(name);
-      } else if (value.size() > 1 || (value.isTextual() && !value.textValue().isBlank())) {
-        return Optional.of(vector(object.remove(name), name, where));
+        object.remove(column.get());
       }
+      boolean isText =
+          value.isTextual()
+              && !value.textValue().isBlank()
+              && !OtherVectors.prefersText(VectorColumns.fields(object, options), options);
+      return column
+          .filter(_ -> isText || value.size() > 1)
+          .map(name -> vector(object.remove(name), name, where));
     }
-    return FieldNames.usualVectorOfObject(FieldNames.of(object), options)
+    // The rows of a table lack their null fields, so its column values must not fill a gap.
+    List<String> names = FieldNames.of(object);
+    return (isJson
+            ? FieldNames.usualVectorOfObject(names, options)
+            : FieldNames.usualVector(names, options))
         .filter(name -> VectorColumns.isVector(object.path(name)))
         .map(name -> vector(object.remove(name), name, where));
   }

@@ -7,6 +7,10 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.index.filter.FieldType;
+import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.index.metadata.MetadataException;
+import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.index.metadata.SchemaValidator;
 import io.vecraft.program.failure.ShellWords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,19 +29,30 @@ final class Metadata {
   static final List<String> OBJECTS = List.of("metadata", "payload");
   private static final List<String> TEXTS = List.of("metadata", "payload", "$meta");
 
-  /** A longer text and its fields together could exceed the 1 MiB that a server takes. */
-  private static final int TEXT_BYTES_MAX = 400_000;
+  /** With its fields, a text must leave the metadata below the 1 MiB that a server takes. */
+  private static final int BYTES_MAX = 1_000_000;
 
   private static final Pattern OBJECT = Pattern.compile("\\s*\\{\\s*[\"']");
 
   private final ImportOptions options;
   private final Optional<NestedField> named;
   private final Times times;
+  private final SchemaValidator schema;
 
   Metadata(ImportOptions options) {
     this.options = options;
     this.named = options.metadataField().map(NestedField::new);
     this.times = new Times(options.dateFormat());
+    this.schema = SchemaValidator.of(schema(options.shape().schema()));
+  }
+
+  private static MetadataSchema schema(Map<String, String> definition) {
+    try {
+      return MetadataSchema.of(definition);
+    } catch (IllegalArgumentException e) {
+      // The server refuses such a schema before a record is sent.
+      return MetadataSchema.of(Map.of());
+    }
   }
 
   static byte[] bytes(ObjectNode metadata) {
@@ -101,11 +116,11 @@ final class Metadata {
   }
 
   /** Returns a warning if a field stays in the text alone. */
-  private static Optional<String> mergeText(ObjectNode fields, String text, String name) {
-    if (text.getBytes(StandardCharsets.UTF_8).length > TEXT_BYTES_MAX) {
+  private Optional<String> mergeText(ObjectNode fields, String text, String name) {
+    if (bytes(fields).length + text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
       return Optional.of(
-          "field %s is not unpacked, because it has more than %d bytes; write it as an object"
-              .formatted(name, TEXT_BYTES_MAX));
+          "field %s is not unpacked, because the record would have more than %d bytes; write it as an object"
+              .formatted(name, BYTES_MAX));
     }
     JsonNode inner;
     try {
@@ -116,9 +131,15 @@ final class Metadata {
               .formatted(name));
     }
     Optional<String> warning = Optional.empty();
+    boolean allFit = fits(((ObjectNode) inner).deepCopy());
     for (Map.Entry<String, JsonNode> field : inner.properties()) {
       JsonNode outer = fields.path(field.getKey());
-      if (outer.isMissingNode() || outer.isNull()) {
+      if (!allFit && !fits(fields.objectNode().set(field.getKey(), field.getValue()))) {
+        warning =
+            Optional.of(
+                "field %s of %s is not unpacked, because the collection would refuse its value"
+                    .formatted(Vectors.shortened(field.getKey()), name));
+      } else if (outer.isMissingNode() || outer.isNull()) {
         fields.set(field.getKey(), field.getValue());
       } else if (!outer.toString().equals(field.getValue().toString())) {
         warning =
@@ -128,6 +149,18 @@ final class Metadata {
       }
     }
     return warning;
+  }
+
+  /** Whether a record may have these fields, which are changed. */
+  private boolean fits(ObjectNode fields) {
+    try {
+      clean(fields, "");
+      schema.check(MetadataJson.canonical(bytes(fields), Integer.MAX_VALUE));
+    } catch (ImportException | MetadataException e) {
+      return false;
+    }
+    return options.textField().flatMap(name -> new NestedField(name).get(fields)).stream()
+        .allMatch(JsonNode::isTextual);
   }
 
   /** Leaves out missing numbers, and writes declared times as the server takes them. */

@@ -99,12 +99,7 @@ final class NpzReader implements RecordReader {
           reader.columns.containsKey(options.idField()) ? IdSource.GIVEN : IdSource.ROW_NUMBERS;
       return new RecordFile(
           new Outline(
-              reader.rows,
-              source,
-              reader.vectors.isPresent(),
-              Map.of(),
-              reader.notices,
-              Optional.empty()),
+              reader.rows, source, reader.vectors.isPresent(), reader.notices, Optional.empty()),
           () -> new NpzReader(file, options));
     }
   }

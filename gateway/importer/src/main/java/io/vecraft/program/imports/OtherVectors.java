@@ -30,7 +30,7 @@ record OtherVectors(Optional<String> taken, Optional<String> passedOver, Optiona
     boolean isDefault = options.vectorField().equals(ImportOptions.defaults().vectorField());
     Optional<String> only =
         isDefault && lists.size() == 1 ? Optional.of(lists.getFirst()) : Optional.empty();
-    Optional<String> text = options.textField().flatMap(name -> FieldNames.find(fields, name));
+    Optional<String> text = text(fields, options);
     if (text.isEmpty() || options.shape().indexesOnly()) {
       return new OtherVectors(only, Optional.empty(), Optional.empty());
     }
@@ -46,12 +46,32 @@ record OtherVectors(Optional<String> taken, Optional<String> passedOver, Optiona
   }
 
   /**
+   * As {@link #of}, for numbers that are text or that the first row lacks. They stay metadata in a
+   * record that has something else to search, because they may be coordinates.
+   */
+  static OtherVectors ofDoubtful(
+      List<String> floats, Collection<String> fields, ImportOptions options) {
+    TargetShape shape = options.shape();
+    if (fields.stream().anyMatch(shape::isContent)
+        || (shape.indexesOnly() && text(fields, options).isPresent())) {
+      return new OtherVectors(
+          Optional.empty(),
+          Optional.empty(),
+          floats.stream().findFirst().map(OtherVectors::notTaken));
+    }
+    return of(floats, fields, options);
+  }
+
+  private static Optional<String> text(Collection<String> fields, ImportOptions options) {
+    return options.textField().flatMap(name -> FieldNames.find(fields, name));
+  }
+
+  /**
    * Whether a vector that is written as text stays metadata: the collection embeds the records'
    * texts, and the vector may be that of another model.
    */
   static boolean prefersText(Collection<String> fields, ImportOptions options) {
-    return options.shape().embeds()
-        && options.textField().flatMap(name -> FieldNames.find(fields, name)).isPresent();
+    return options.shape().embeds() && text(fields, options).isPresent();
   }
 
   /** The warning about a field that looks like the vector and is not read as such. */

@@ -1,8 +1,6 @@
 package io.vecraft.program.imports;
 
-import io.vecraft.index.filter.FieldType;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -10,7 +8,6 @@ import java.util.Optional;
  *
  * @param rows how many it has, those that are no records included
  * @param mayHaveVectors false if no row has a default vector
- * @param types that were chosen for the columns of a table by their cells
  * @param notices what was chosen and the user may want to change, one sentence each
  * @param passedOver the only field with lists of floats, if a text made it metadata
  */
@@ -18,12 +15,11 @@ record Outline(
     long rows,
     IdSource ids,
     boolean mayHaveVectors,
-    Map<String, FieldType> types,
     List<String> notices,
     Optional<String> passedOver) {
 
   /** Of a file that holds nothing but vectors. */
   static Outline ofMatrix(long rows) {
-    return new Outline(rows, IdSource.ROW_NUMBERS, true, Map.of(), List.of(), Optional.empty());
+    return new Outline(rows, IdSource.ROW_NUMBERS, true, List.of(), Optional.empty());
   }
 }

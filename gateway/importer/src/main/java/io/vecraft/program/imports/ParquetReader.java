@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class ParquetReader implements RecordReader {
   private static final String RECOMPRESS = "save it with df.to_parquet(FILE, compression='gzip')";
 
+  /** The first values of a column may be bad vectors. */
+  private static final int SAMPLE_ROWS_MIN = 100;
+
   private final Path file;
   private final ParquetFileReader parquet;
   private final ImportOptions options;
   private final List<SchemaNode> fields;
   private final List<String> names;
-  private final int[] metadata;
+  private int[] metadata;
   private final Optional<PandasFooter.Range> index;
   private final Optional<String> vector;
   private final Optional<DimensionColumns> dimensions;
@@ -41,6 +43,8 @@ final class ParquetReader implements RecordReader {
   private final boolean isExport;
   private @Nullable RowReader rows;
   private @Nullable FloatLists floats;
+  private boolean readsIdsOnly;
+  private boolean isProjected;
   private long row;
 
   /** Reads the footer, and rows only if no column of lists or numbers is plainly the vector. */
@@ -57,10 +61,10 @@ final class ParquetReader implements RecordReader {
               reader.count,
               reader.ids(),
               columns.isPresent(),
-              Map.of(),
               notices,
               columns.others().passedOver()),
-          () -> new ParquetReader(file, options, columns));
+          () -> new ParquetReader(file, options, columns),
+          () -> new ParquetReader(file, options, columns).forIds());
     }
   }
 
@@ -108,6 +112,14 @@ final class ParquetReader implements RecordReader {
     }
   }
 
+  private ParquetReader forIds() {
+    readsIdsOnly = true;
+    metadata =
+        new NestedField(options.idField())
+            .column(names).stream().mapToInt(names::indexOf).toArray();
+    return this;
+  }
+
   private List<String> lists(Predicate<SchemaNode> element) {
     return fields.stream()
         .filter(field -> field instanceof SchemaNode.GroupNode group && group.isList())
@@ -146,7 +158,7 @@ final class ParquetReader implements RecordReader {
             .toList();
     var sample = new VectorColumns.Sample(options);
     try {
-      while (!sample.isComplete(open) && row < count) {
+      while ((row < SAMPLE_ROWS_MIN || !sample.isComplete(open)) && row < count) {
         sample.add(object(nextRow()));
         row++;
       }
@@ -280,7 +292,8 @@ final class ParquetReader implements RecordReader {
       if (isExport) {
         ExportedParquet.parseTexts(object);
       }
-      Row read = records.row(object, vector(values), Place.row(row));
+      Row read =
+          records.row(object, readsIdsOnly ? Optional.empty() : vector(values), Place.row(row));
       row++;
       return Optional.of(read);
     } catch (ImportException e) {
@@ -306,12 +319,15 @@ final class ParquetReader implements RecordReader {
     Optional<SchemaNode.PrimitiveNode> leaf =
         vector.map(name -> fields.get(names.indexOf(name))).flatMap(FloatLists::leafOf);
     List<String> others = IntStream.of(metadata).mapToObj(names::get).toList();
-    if (leaf.isEmpty()
+    if ((leaf.isEmpty() && !readsIdsOnly)
         || others.isEmpty()
         || names.stream().anyMatch(name -> name.contains(".") || name.isBlank())) {
       return parquet.rowReader();
     }
-    floats = new FloatLists(parquet, leaf.get());
+    isProjected = true;
+    if (!readsIdsOnly) {
+      floats = new FloatLists(parquet, leaf.orElseThrow());
+    }
     return parquet
         .buildRowReader()
         .projection(ColumnProjection.columns(others.toArray(String[]::new)))
@@ -323,7 +339,7 @@ final class ParquetReader implements RecordReader {
     index.ifPresent(range -> object.put(range.name(), range.at(row)));
     for (int i = 0; i < metadata.length; i++) {
       int column = metadata[i];
-      int at = floats == null ? column : i;
+      int at = isProjected ? i : column;
       try {
         JsonNode value =
             ParquetValues.json(rows.isNull(at) ? null : rows.getValue(at), fields.get(column));

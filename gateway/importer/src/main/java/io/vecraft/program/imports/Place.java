@@ -31,12 +31,18 @@ public record Place(String unit, long number, int part, String file) {
     return (long) part << NUMBER_BITS | number;
   }
 
-  static int partOf(long key) {
+  /** The same place in one of the files of an import. */
+  Place in(int position, String name) {
+    return new Place(unit, number, position, name);
+  }
+
+  /** The position of the file of a key. */
+  public static int partOf(long key) {
     return (int) (key >>> NUMBER_BITS);
   }
 
   /** The place of the same file that has the key. */
-  Place at(long key) {
+  public Place at(long key) {
     return new Place(unit, key & ((1L << NUMBER_BITS) - 1), part, file);
   }
 

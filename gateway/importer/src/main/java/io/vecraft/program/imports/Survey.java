@@ -1,10 +1,9 @@
 package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.index.filter.FieldType;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,9 +12,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +35,7 @@ public final class Survey {
   private final boolean mayEmbed;
   private final List<FileSource.Part> parts = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
+  private final Map<String, ColumnScan> columns = new HashMap<>();
   private final FileSource.Rules rules;
 
   /**
@@ -70,52 +71,30 @@ public final class Survey {
   }
 
   private List<RecordFile> scanAll(ImportOptions options, DoubleConsumer checked) {
-    List<RecordFile> files = new ArrayList<>();
+    List<Supplier<RecordFile>> files = new ArrayList<>();
     double all = Math.max(1, input.bytes());
     long done = 0;
     for (InputFiles.Part part : input.parts()) {
       long before = done;
-      files.add(
-          scan(part, options, share -> checked.accept((before + share * part.bytes()) / all)));
+      Supplier<RecordFile> file =
+          scan(part, options, share -> checked.accept((before + share * part.bytes()) / all));
+      files.add(() -> withVectors(file.get(), part, options));
       done += part.bytes();
       checked.accept(done / all);
     }
-    Set<String> texts = columnsOfSeveralTypes(files);
-    if (!texts.isEmpty()) {
-      notices.add(
-          "These columns are text, because their type differs between the files: %s."
-              .formatted(FieldNames.list(texts)));
-      Map<String, FieldType> types = new HashMap<>(options.types());
-      texts.forEach(column -> types.put(column, FieldType.KEYWORD));
-      for (int i = 0; i < files.size(); i++) {
-        if (!Collections.disjoint(texts, files.get(i).outline().types().keySet())) {
-          files.set(i, scan(input.parts().get(i), options.withTypes(types), _ -> {}));
-        }
-      }
-    }
-    return files;
+    return files.stream().map(Supplier::get).toList();
   }
 
-  private RecordFile scan(InputFiles.Part part, ImportOptions options, DoubleConsumer checked) {
-    RecordFile file = RecordFile.scan(part.path(), part.format(), options, limit, checked);
+  private Supplier<RecordFile> scan(
+      InputFiles.Part part, ImportOptions options, DoubleConsumer checked) {
+    return RecordFile.scan(part.path(), part.format(), options, limit, checked, columns);
+  }
+
+  /** If nothing can embed the texts, the numbers that they have made metadata are the vectors. */
+  private RecordFile withVectors(RecordFile file, InputFiles.Part part, ImportOptions options) {
     return mayEmbed || file.outline().passedOver().isEmpty()
         ? file
-        : RecordFile.scan(part.path(), part.format(), options.withoutText(), limit, _ -> {});
-  }
-
-  private static Set<String> columnsOfSeveralTypes(List<RecordFile> files) {
-    Map<String, FieldType> first = new HashMap<>();
-    Set<String> several = new TreeSet<>();
-    for (RecordFile file : files) {
-      file.outline()
-          .types()
-          .forEach((column, type) -> {
-            if (first.computeIfAbsent(column, _ -> type) != type) {
-              several.add(column);
-            }
-          });
-    }
-    return several;
+        : scan(part, options.withoutText(), _ -> {}).get();
   }
 
   private Optional<ImportRecord> findTypical(ImportOptions options) {
@@ -201,5 +180,22 @@ public final class Survey {
    */
   public RecordSource open(Consumer<RejectedRow> rejected) {
     return new FileSource(parts, rules, rejected);
+  }
+
+  /** Passes on the ids that the rows have, bad rows included, at less cost than their records. */
+  public void readIds(BiConsumer<String, Place> each) {
+    long left = limit;
+    for (int i = 0; i < parts.size() && left > 0; i++) {
+      try (RecordReader reader = parts.get(i).file().ids().open()) {
+        for (var row = reader.read();
+            row.isPresent();
+            row = --left > 0 ? reader.read() : Optional.empty()) {
+          Place place = row.get().place().in(i, parts.get(i).name());
+          row.get().id().ifPresent(id -> each.accept(id, place));
+        }
+      } catch (IOException e) {
+        throw ImportException.unreadable(parts.get(i).path(), "", e);
+      }
+    }
   }
 }

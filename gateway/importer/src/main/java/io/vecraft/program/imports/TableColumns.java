@@ -215,7 +215,7 @@ record TableColumns(
         .isPresent()) {
       return OptionalInt.of(named.get());
     }
-    List<String> values = firstValues(table, header);
+    List<String> values = firstValues(table, header, rows, options);
     if (named.isPresent()) {
       String value = values.get(named.get());
       if ((looksLikeVector(value) || Vectors.isEncoded(value))
@@ -234,7 +234,7 @@ record TableColumns(
     }
     // Next to a text, a column with gaps may be coordinates or tags, and the user decides.
     OtherVectors others =
-        OtherVectors.of(
+        OtherVectors.ofDoubtful(
             arrays(names, values, options).stream().map(names::get).toList(), names, options);
     others.notice().ifPresent(notices::add);
     return others.taken().filter(_ -> DimensionColumns.find(names).isEmpty()).stream()
@@ -251,8 +251,12 @@ record TableColumns(
         .toList();
   }
 
-  /** The first cell of each column that has a value; empty for a column without any. */
-  private static List<String> firstValues(TableInput table, TableHeader header) throws IOException {
+  /**
+   * The first value of each column, if it has any. A bad vector gives way to one of the first rows.
+   */
+  private static List<String> firstValues(
+      TableInput table, TableHeader header, List<TableInput.Row> first, ImportOptions options)
+      throws IOException {
     List<String> values = new ArrayList<>(Collections.nCopies(header.names().size(), ""));
     try (TableInput.Rows rows = table.open()) {
       for (var row = rows.next(); row.isPresent() && values.contains(""); row = rows.next()) {
@@ -264,6 +268,17 @@ record TableColumns(
       }
     } catch (ImportException e) {
       // The scan of the types reports the fault, unless a limit ends the import earlier.
+    }
+    for (int i = 0; i < values.size(); i++) {
+      int column = i;
+      if (Vectors.mayPrecedeVectors(header.names().get(i), values.get(i), options)) {
+        first.stream()
+            .filter(header::isAbove)
+            .map(row -> row.cell(column))
+            .filter(Vectors::isEncoded)
+            .findFirst()
+            .ifPresent(cell -> values.set(column, cell));
+      }
     }
     return values;
   }

@@ -35,13 +35,27 @@ record TableHeader(long number, List<String> names, boolean isKnown, boolean isM
     return header;
   }
 
-  /** Whether a column has nothing but vectors, so that this row does not name it. */
+  /** Whether a column has vectors, of which some may be bad, and this row does not name it. */
   private boolean isDataIn(int column, List<TableInput.Row> rows) {
     List<TableInput.Row> filled =
         rows.stream().filter(row -> !TableColumns.isNoVector(row.cell(column))).toList();
-    return !filled.isEmpty()
-        && filled.stream().allMatch(row -> Vectors.isEncoded(row.cell(column)))
-        && (filled.getFirst().number() <= number || (!isKnown && column < names.size()));
+    List<TableInput.Row> similar =
+        filled.stream().filter(row -> Vectors.resemblesOne(row.cell(column))).toList();
+    Optional<TableInput.Row> first =
+        similar.stream().filter(row -> Vectors.isEncoded(row.cell(column))).findFirst();
+    // A single one among other values is a name, such as that of an interval.
+    if (first.isEmpty() || (similar.size() == 1 && filled.size() > 1)) {
+      return false;
+    }
+    return first.get().number() <= number
+        || (column < names.size()
+            && (Vectors.resemblesOne(names.get(column))
+                || (!isKnown && TableColumns.isNoVector(names.get(column)))));
+  }
+
+  /** Whether it may be a record with a bad vector, because no name is known and one is a number. */
+  boolean isDoubtful() {
+    return !isKnown && names.stream().anyMatch(name -> name.matches("[0-9]+"));
   }
 
   /** Whether a row holds data. */

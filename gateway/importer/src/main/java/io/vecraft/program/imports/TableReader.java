@@ -7,8 +7,11 @@ import io.vecraft.index.filter.FieldType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
 
 /**
  * The records of a table whose cells are texts. All rows are read once before the first record, so
@@ -34,14 +37,19 @@ final class TableReader implements RecordReader {
   /**
    * @param limit faults after so many records are not reported
    * @param checked takes how much of the table has been checked
+   * @param scans of the columns of all tables of the import, by name
    */
-  static RecordFile scan(
-      TableInput.Opener input, ImportOptions options, long limit, DoubleConsumer checked)
+  static Supplier<RecordFile> scan(
+      TableInput.Opener input,
+      ImportOptions options,
+      long limit,
+      DoubleConsumer checked,
+      Map<String, ColumnScan> scans)
       throws IOException {
     try (TableInput table = input.open()) {
       List<TableInput.Row> first = firstRows(table, limit);
       if (first.isEmpty()) {
-        return new RecordFile(Outline.ofMatrix(0), () -> RecordReader.EMPTY);
+        return () -> new RecordFile(Outline.ofMatrix(0), () -> RecordReader.EMPTY);
       }
       List<String> notices = new ArrayList<>(table.notices());
       TableHeader header = TableHeader.find(first, options);
@@ -51,13 +59,19 @@ final class TableReader implements RecordReader {
                     .formatted(table.place(header.number()))
                 + "; what is above is left out.");
       }
+      if (header.isDoubtful()) {
+        notices.add(
+            "warning: %s is read as the header. If it is a record, write a header above it"
+                .formatted(table.place(header.number())));
+      }
       TableColumns columns = TableColumns.find(table, header, first, options);
       notices.addAll(columns.notices());
-      ColumnTypes types = new ColumnTypes(table, header, columns, options);
+      ColumnTypes types = new ColumnTypes(table, header, columns, options, scans);
       types.scan(limit, checked);
       Layout layout = new Layout(header, columns, types);
-      return new RecordFile(
-          types.outline(notices), () -> new TableReader(input.open(), options, layout));
+      return () ->
+          new RecordFile(
+              types.decide(notices), () -> new TableReader(input.open(), options, layout));
     }
   }
 
@@ -145,7 +159,7 @@ final class TableReader implements RecordReader {
         warnings);
   }
 
-  private static Optional<String> cell(TableInput.Row row, java.util.OptionalInt column) {
+  private static Optional<String> cell(TableInput.Row row, OptionalInt column) {
     return column.isPresent() && column.getAsInt() < row.cells().size()
         ? Optional.of(row.cells().get(column.getAsInt()))
             .filter(cell -> !cell.isBlank() && !ColumnScan.isMissing(cell, Optional.empty()))

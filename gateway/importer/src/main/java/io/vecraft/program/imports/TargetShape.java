@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,15 +22,18 @@ import java.util.stream.Stream;
  * @param indexesOnly whether texts are searched by their words and not embedded
  * @param textFields the outermost keys of its text fields
  * @param vectors the names of its named vectors
+ * @param schema the types of its declared fields, as a definition has them
  */
 public record TargetShape(
     boolean hasVector,
     boolean embeds,
     boolean indexesOnly,
     Set<String> textFields,
-    Set<String> vectors) {
+    Set<String> vectors,
+    Map<String, String> schema) {
   /** A collection in which each record has a vector, or a text to make one of. */
-  public static final TargetShape PLAIN = new TargetShape(true, true, false, Set.of(), Set.of());
+  public static final TargetShape PLAIN =
+      new TargetShape(true, true, false, Set.of(), Set.of(), Map.of());
 
   /** The field of a record with its named vectors; with a dot and a name, one of them. */
   static final String VECTORS = "vectors";
@@ -50,7 +55,16 @@ public record TargetShape(
             .collect(Collectors.toSet());
     Set<String> vectors = names(definition.path(VECTORS));
     boolean withoutVectors = !hasVector || !texts.isEmpty() || (open && !vectors.isEmpty());
-    return new TargetShape(hasVector, embeds, !embeds && withoutVectors, texts, vectors);
+    Map<String, String> schema = new HashMap<>();
+    definition.path("schema").forEachEntry((field, type) -> schema.put(field, type.asText()));
+    return new TargetShape(hasVector, embeds, !embeds && withoutVectors, texts, vectors, schema);
+  }
+
+  /** The shape of the collection once its schema has these fields too. */
+  public TargetShape declaring(Map<String, String> fields) {
+    Map<String, String> all = new HashMap<>(schema);
+    all.putAll(fields);
+    return new TargetShape(hasVector, embeds, indexesOnly, textFields, vectors, all);
   }
 
   private static Set<String> names(JsonNode object) {

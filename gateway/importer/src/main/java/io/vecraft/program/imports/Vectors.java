@@ -3,9 +3,11 @@ package io.vecraft.program.imports;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** What all readers ask of vectors. */
 public final class Vectors {
@@ -20,7 +22,23 @@ public final class Vectors {
   private static final Pattern BASE64 =
       Pattern.compile("(?=[0-9eE+]*+[^0-9eE+])[A-Za-z0-9+/]{10,}+={0,2}");
 
+  private static final Pattern ARRAY_START =
+      Pattern.compile("(?i)\\s*[\\[{(]\\s*([-+.0-9\\])}]|nan|null|inf)");
+
+  /** With fewer floats, random digits would too often look like 16-bit floats. */
+  private static final int HALVES_MIN = 24;
+
   private Vectors() {}
+
+  /** Whether a text is a vector, or a bad one such as {@code []} or {@code [1, NaN]}. */
+  static boolean resemblesOne(String text) {
+    return ARRAY_START.matcher(text).lookingAt() || isEncoded(text);
+  }
+
+  /** Whether a field whose first value is this text may still be that of the vectors. */
+  static boolean mayPrecedeVectors(String field, String text, ImportOptions options) {
+    return resemblesOne(text) || FieldNames.usualVector(List.of(field), options).isPresent();
+  }
 
   /** Whether a text is two or more numbers in brackets. Of a long one only the start is checked. */
   static boolean isArrayText(String text) {
@@ -61,9 +79,32 @@ public final class Vectors {
       }
       tiny += number != 0 && Math.abs(number) < 1e-6f ? 1 : 0;
     }
-    return bytes.length % Float.BYTES == 0 && 2 * tiny < vector.length
+    return bytes.length % Float.BYTES == 0 && 2 * tiny < vector.length && !arePairsOfHalves(vector)
         ? Optional.of(vector)
         : Optional.empty();
+  }
+
+  /**
+   * Whether each float is two of 16 bits. Their exponents are then close, whereas the lower half of
+   * a 32-bit float is random, or the same in many floats if they are quantized.
+   */
+  private static boolean arePairsOfHalves(float[] vector) {
+    int count = 0;
+    int distance = 0;
+    for (float number : vector) {
+      int bits = Float.floatToRawIntBits(number);
+      if (number != 0) {
+        count++;
+        distance += Math.abs((bits >> 26 & 31) - (bits >> 10 & 31));
+      }
+    }
+    return count >= HALVES_MIN
+        && 2 * distance < 5 * count
+        && IntStream.range(0, vector.length)
+                .map(i -> Float.floatToRawIntBits(vector[i]) & 0xffff)
+                .distinct()
+                .count()
+            > HALVES_MIN / 2;
   }
 
   static byte[] noMetadata() {

@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,5 +169,136 @@ class DumpsTest {
     assertThatThrownBy(() -> Imported.read(folder)).hasMessageContaining("also hold deleted rows");
     assertThatThrownBy(() -> Imported.read(directory.resolve("*.npy")))
         .hasMessageContaining("no file matches");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[]", "[1,NaN]", "[1,", "oops", ""})
+  void aBadVectorDoesNotMakeALineTheHeader(String bad) throws IOException {
+    for (int at = bad.equals("oops") ? 1 : 0; at < 3; at++) {
+      List<String> lines = new ArrayList<>(List.of("7,\"[1,2]\"", "8,\"[3,4]\""));
+      lines.add(at, "9,\"" + bad + "\"");
+      Path file = Imported.write(directory, "a.csv", String.join("\n", lines));
+      assertThatThrownBy(() -> Imported.read(file, ImportOptions.defaults().skippingBadRows()))
+          .hasMessageContaining("so the file has no header");
+    }
+  }
+
+  @Test
+  void aFirstLineThatMayBeARecordIsWarnedOf() throws IOException {
+    Path file = Imported.write(directory, "a.csv", "7,oops\n8,\"[3,4]\"");
+    assertThat(Imported.read(file).notes()).contains("warning: line 1 is read as the header");
+  }
+
+  @Test
+  void aHeaderMayNameAnInterval() throws IOException {
+    Path file = Imported.write(directory, "a.csv", "text,\"(0, 10)\"\nx,1\n");
+    assertThat(Imported.read(file).metadata()).containsExactly("{\"text\":\"x\",\"(0, 10)\":1}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "text,embedding\nx,oops\ny,\"[1,2]\"",
+        "{'text':'x','embedding':'oops'}\n{'text':'y','embedding':'[1,2]'}",
+        "{'text':'x','embedding':'[]'}\n{'text':'y','embedding':[1,2]}"
+      })
+  void aBadFirstVectorDoesNotHideItsColumn(String text) throws IOException {
+    Path file = Imported.write(directory, "rows", text.replace('\'', '"'));
+    TargetShape open = TargetShape.of(JsonReader.MAPPER.createObjectNode(), true);
+    Imported imported =
+        Imported.read(file, ImportOptions.defaults().with(Map.of(), open).skippingBadRows());
+    assertThat(imported.ids()).containsExactly("1");
+    assertThat(imported.vector(0)).containsExactly(1, 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "title,loc\na,\nb,\"(52.5,13.4)\"",
+        "{'title':'a'}\n{'title':'b','loc':[52.5,13.4]}"
+      })
+  void lateNumbersNextToATextFieldStayMetadata(String text) throws IOException {
+    Path file = Imported.write(directory, "rows", text.replace('\'', '"'));
+    TargetShape words =
+        TargetShape.of(JsonReader.MAPPER.readTree("{\"text_fields\":{\"title\":{}}}"), true);
+    Imported imported = Imported.read(file, ImportOptions.defaults().with(Map.of(), words));
+    assertThat(imported.metadata().getLast()).contains("52.5");
+    assertThat(imported.notes()).contains("warning: loc becomes metadata");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {48, 64, 384, 3072})
+  void base64OfNarrowerFloatsIsNoVector(int dimension) {
+    Random random = new Random(dimension);
+    ByteBuffer single = ByteBuffer.allocate(4 * dimension).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer widened = ByteBuffer.allocate(4 * dimension).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer signs = ByteBuffer.allocate(4 * dimension).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer half = ByteBuffer.allocate(2 * dimension).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer brain = ByteBuffer.allocate(2 * dimension).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < dimension; i++) {
+      float number = (float) random.nextGaussian();
+      single.putFloat(number);
+      widened.putFloat(Float.float16ToFloat(Float.floatToFloat16(number)));
+      signs.putFloat(Math.copySign(Float.intBitsToFloat(0x3db53db5), number));
+      half.putShort(Float.floatToFloat16(number));
+      brain.putShort((short) (Float.floatToIntBits(number) >> 16));
+    }
+    assertThat(Stream.of(single, widened, signs, half, brain))
+        .map(
+            bytes -> Vectors.decoded(Base64.getEncoder().encodeToString(bytes.array())).isPresent())
+        .containsExactly(true, true, true, false, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"1.10|1.9", "1,000|2,5", "NA|7", "true|1"})
+  void partsHaveTheTypesOfTheWholeTable(String first, String second) throws IOException {
+    Path folder = Files.createDirectory(directory.resolve("parts"));
+    String part = "text;v\nx;%s\n";
+    Imported.write(folder, "1.csv", part.formatted(first));
+    Imported.write(folder, "2.csv", part.formatted(second));
+    Path whole = Imported.write(directory, "a.csv", part.formatted(first) + "x;" + second);
+    assertThat(Imported.read(folder).metadata()).isEqualTo(Imported.read(whole).metadata());
+  }
+
+  @Test
+  void theCompanionOfAMissingFileIsReported() throws IOException {
+    Imported.write(directory, "a.jsonl", "{\"vector\":[1]}");
+    Imported.write(directory, "b.jsonl.collection.json", "{}");
+    Imported.write(directory, "c.jsonl.part", "{");
+    List<Path> names = List.of(directory, directory.resolve("*.jsonl"));
+    for (Path named : names) {
+      assertThat(Imported.read(named).notes())
+          .containsPattern("warning: .*b.jsonl is missing")
+          .containsPattern("warning: .*c.jsonl is missing");
+    }
+    Imported.write(directory, "b.jsonl.count.json", ExportCount.text(3));
+    for (Path named : names) {
+      assertThatThrownBy(() -> Imported.read(named)).hasMessageContaining("b.jsonl is missing");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"_delta_log/0.json", ".hoodie/hoodie.properties", "metadata/v1.metadata.json"})
+  void noWayOfNamingItsFilesHidesATable(String log) throws IOException {
+    Files.createDirectories(directory.resolve(log).getParent());
+    Files.writeString(directory.resolve(log), "{}");
+    Path folder = Files.createDirectories(directory.resolve("data/lang=de"));
+    List<Path> files =
+        List.of(
+            Imported.write(folder, "a.jsonl", "{\"vector\":[1]}"),
+            Imported.write(folder, "b.jsonl", "{\"vector\":[2]}"));
+    for (List<Path> named :
+        List.of(
+            files,
+            List.of(folder),
+            List.of(directory),
+            List.of(directory.resolve("*/*/*.jsonl")))) {
+      assertThatThrownBy(() -> InputFiles.find(named, Optional.empty()))
+          .hasMessageContaining("also hold deleted rows");
+    }
+    assertThat(Imported.read(files.getFirst()).notes()).containsPattern("warning: .*deleted rows");
   }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -97,12 +98,17 @@ final class DuplicateIds implements AutoCloseable {
 
   /** What was repeated among the ids so far. */
   Report report() {
+    return report(_ -> true);
+  }
+
+  /** The repetitions so far that pass a test. */
+  Report report(Predicate<Repeated> counts) {
     long count = 0;
     // The latest of the first ones is on top, to be replaced by an earlier one.
     var first = new PriorityQueue<>(Comparator.comparingLong(Repeated::place).reversed());
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
       if (buckets[bucket] != null) {
-        count += search(entries(bucket, buckets[bucket]), first);
+        count += search(entries(bucket, buckets[bucket]), counts, first);
       }
     }
     List<Repeated> sorted = new ArrayList<>(first);
@@ -123,7 +129,8 @@ final class DuplicateIds implements AutoCloseable {
   }
 
   /** Enters the entries, which are in the order of the file, into a hash table. */
-  private static long search(LongBuffer entries, PriorityQueue<Repeated> first) {
+  private static long search(
+      LongBuffer entries, Predicate<Repeated> counts, PriorityQueue<Repeated> first) {
     int count = entries.limit() / ENTRY_LONGS;
     int slots = Integer.highestOneBit(Math.max(1, count)) * 4;
     // Index of the entry plus one; zero is free.
@@ -137,11 +144,14 @@ final class DuplicateIds implements AutoCloseable {
         slot = (slot + 1) & (slots - 1);
       }
       if (table[slot] != 0) {
-        repeated++;
-        first.add(
+        var found =
             new Repeated(
                 entries.get(entry * ENTRY_LONGS + 2),
-                entries.get((table[slot] - 1) * ENTRY_LONGS + 2)));
+                entries.get((table[slot] - 1) * ENTRY_LONGS + 2));
+        if (counts.test(found)) {
+          repeated++;
+          first.add(found);
+        }
         if (first.size() > SHOWN) {
           first.remove();
         }

@@ -6,6 +6,7 @@ import io.vecraft.index.filter.FieldType;
 import io.vecraft.program.failure.AdvisedException;
 import io.vecraft.program.failure.ShellWords;
 import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.imports.IdSource;
 import io.vecraft.program.imports.ImportException;
 import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.Place;
@@ -15,10 +16,13 @@ import io.vecraft.program.imports.TargetShape;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +43,7 @@ public final class FileImport {
 
   /** What the user has said about records that get the same id. */
   public enum Duplicates {
-    /** The last record of an id stays, but a row number replaces no other record. */
+    /** The last record of an id in a file stays, but no record of another file is replaced. */
     UNSTATED,
     LAST,
     REFUSE
@@ -138,13 +142,19 @@ public final class FileImport {
             .map(ImportState::types)
             .orElseGet(() -> ImportTarget.declared(planned.path("schema")));
     Survey survey =
-        file.survey(types, target, TargetShape.of(planned, !exists && exported.isEmpty()), display);
+        file.survey(
+            types,
+            target,
+            TargetShape.of(planned, !exists && exported.isEmpty()).declaring(additions.fields()),
+            display);
     boolean resumes = known.filter(state -> state.acknowledged() > 0).isPresent();
     if (!resumes && settings.duplicates() != Duplicates.LAST) {
       checkRowNumbers(survey, exported);
     }
     if (settings.duplicates() == Duplicates.REFUSE) {
       refuseDuplicates(survey);
+    } else if (!resumes && settings.duplicates() == Duplicates.UNSTATED) {
+      refuseIdsOfSeveralFiles(survey);
     }
     extendSchema(additions, survey);
     try (RecordSource source = survey.open(rejected)) {
@@ -276,18 +286,44 @@ public final class FileImport {
         ImportRecord record = source.next();
         ids.add(record.id(), record.place().key());
       }
-      Findings found = duplicates(source, ids.report());
+      Findings found = duplicates(source::place, ids.report());
       if (found.count() > 0) {
         throw new ImportException("%s: duplicate ids: %s".formatted(file.path(), found));
       }
     }
   }
 
-  private static Findings duplicates(RecordSource source, DuplicateIds.Report report) {
+  /** Parts that each count their ids from the start would replace each other. */
+  private void refuseIdsOfSeveralFiles(Survey survey) {
+    if (file.input().parts().size() == 1 || survey.ids() == IdSource.ROW_NUMBERS) {
+      return;
+    }
+    Map<Integer, Place> places = new HashMap<>();
+    try (DuplicateIds ids = new DuplicateIds();
+        ImportDisplay.Counter checked =
+            display.count("ids checked", Math.min(survey.rows(), file.limit()))) {
+      survey.readIds((id, place) -> {
+        checked.add(1);
+        places.putIfAbsent(place.part(), place);
+        ids.add(id, place.key());
+      });
+      Findings found =
+          duplicates(
+              key -> Objects.requireNonNull(places.get(Place.partOf(key))).at(key),
+              ids.report(r -> Place.partOf(r.place()) != Place.partOf(r.earlier())));
+      if (found.count() > 0) {
+        throw new ImportException(
+            "%s: ids that are in several files: %s. Name other ids with --id-field FIELD, or keep the last record of an id with --duplicates last"
+                .formatted(file.path(), found));
+      }
+    }
+  }
+
+  private static Findings duplicates(LongFunction<Place> places, DuplicateIds.Report report) {
     return new Findings(
         report.count(),
         report.first().stream()
-            .map(r -> source.place(r.place()) + " repeats " + source.place(r.earlier()))
+            .map(r -> places.apply(r.place()) + " repeats " + places.apply(r.earlier()))
             .toList());
   }
 
@@ -377,7 +413,7 @@ public final class FileImport {
     return new Result(
         records,
         visible,
-        duplicates(source, run.duplicates()),
+        duplicates(source::place, run.duplicates()),
         Findings.of(source.skipped()),
         rejected,
         source.first());

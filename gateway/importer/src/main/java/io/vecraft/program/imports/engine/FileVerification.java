@@ -2,7 +2,6 @@ package io.vecraft.program.imports.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.index.filter.FieldType;
 import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.Place;
 import io.vecraft.program.imports.RecordSource;
@@ -78,8 +77,13 @@ public final class FileVerification {
     // Asking again gives the server's own error for a collection that does not exist.
     JsonNode description =
         target.description().orElseGet(() -> api.get(RestClient.path(collection)));
-    Map<String, FieldType> types = new SchemaAdditions(wanted.additions(target)).typesIn(target);
-    Survey survey = file.survey(types, target, TargetShape.of(description, false), display);
+    var additions = new SchemaAdditions(wanted.additions(target));
+    TargetShape shape = TargetShape.of(description, false).declaring(additions.fields());
+    Survey survey = file.survey(additions.typesIn(target), target, shape, display);
+    boolean keepsLast = settings.duplicates() == FileImport.Duplicates.LAST;
+    if (!keepsLast) {
+      new RowNumbers(api, file, survey, display).requireApartFromIds();
+    }
     boolean embedsTexts = OtherModel.embedsTexts(settings.embedTexts(), exported, target);
     var digests = new RecordDigests.Maker(description);
     var rejected = new Rejections(display);
@@ -92,14 +96,13 @@ public final class FileVerification {
                   ? OtherModel.embedded(source.next(), file.options().textField())
                   : source.next();
           RecordDigests its = digests.of(record);
-          boolean isEmbedded =
-              target.embeds() && record.vector().isEmpty() && its.text() != RecordDigests.NONE;
+          boolean isEmbedded = its.isEmbeddedBy(target);
           entries.add(new SpilledDigests.Entry(record.id(), record.place().key(), isEmbedded, its));
           progress.add(1);
         }
       }
       addStored(target, digests, entries);
-      var comparison = new Comparison(source, found);
+      var comparison = new Comparison(source, keepsLast, found);
       entries.read(comparison::add, comparison::finish);
       return new Result(
           comparison.equal,
@@ -132,19 +135,30 @@ public final class FileVerification {
   /** Takes the entries of the files, and then the stored ones with the same ids. */
   private static final class Comparison {
     private final RecordSource source;
+    private final boolean keepsLast;
     private final Consumer<Difference> found;
     private final Map<String, SpilledDigests.Entry> open = new LinkedHashMap<>();
     private long equal;
     private long duplicates;
 
-    Comparison(RecordSource source, Consumer<Difference> found) {
+    /**
+     * @param keepsLast whether a record is meant to replace one of another file
+     */
+    Comparison(RecordSource source, boolean keepsLast, Consumer<Difference> found) {
+      this.keepsLast = keepsLast;
       this.source = source;
       this.found = found;
     }
 
     void add(SpilledDigests.Entry entry) {
       if (entry.place() != SpilledDigests.Entry.STORED) {
-        duplicates += open.put(entry.id(), entry) == null ? 0 : 1;
+        SpilledDigests.Entry earlier = open.put(entry.id(), entry);
+        if (earlier != null
+            && (keepsLast || Place.partOf(earlier.place()) == Place.partOf(entry.place()))) {
+          duplicates++;
+        } else if (earlier != null) {
+          report(Kind.MISSING, earlier, List.of());
+        }
         return;
       }
       SpilledDigests.Entry given = open.remove(entry.id());

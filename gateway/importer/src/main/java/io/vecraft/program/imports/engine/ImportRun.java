@@ -2,15 +2,19 @@ package io.vecraft.program.imports.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.program.imports.ImportRecord;
+import io.vecraft.program.imports.Place;
 import io.vecraft.program.imports.RecordSource;
 import io.vecraft.program.imports.RejectedRow;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +49,10 @@ final class ImportRun {
   private Function<ImportRecord, ImportRecord> prepare = Function.identity();
   private final AtomicLong refused = new AtomicLong();
   private Optional<Consumer<RejectedRow>> rejected = Optional.empty();
+
+  /** By the end of their batch in flight, the records that a later one in it has displaced. */
+  private final Map<Long, List<Item>> displaced = new ConcurrentHashMap<>();
+
   private int textsMax = Integer.MAX_VALUE;
   private long bytesWithTextsMax = BATCH_BYTES;
   private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
@@ -127,6 +135,7 @@ final class ImportRun {
             concurrency,
             done -> {
               state.acknowledge(done.end() - done.records(), done.end());
+              displaced.remove(done.end());
               stored.addAndGet(done.records());
               progress.add(done.records());
             },
@@ -168,6 +177,7 @@ final class ImportRun {
     long start = rows.get();
     // A later record takes the place of an earlier one with its id.
     Map<String, Item> items = new LinkedHashMap<>();
+    List<Item> earlier = new ArrayList<>();
     int records = 0;
     int texts = 0;
     long bytes = 0;
@@ -178,21 +188,27 @@ final class ImportRun {
         && source.hasNext()) {
       ImportRecord record = take(source, ids);
       Item item = new Item(record, UpsertBody.packed(record));
-      items.put(record.id(), item);
+      Optional.ofNullable(items.put(record.id(), item)).ifPresent(earlier::add);
       // Large records count twice, so that the last one keeps the batch below the bound.
       bytes += item.json().length > LARGE_BYTES ? 2L * item.json().length : item.json().length;
       records++;
       texts += record.vector().isEmpty() ? 1 : 0;
     }
     rows.set(start + records);
-    List<ImportRecord> kept = items.values().stream().map(Item::record).toList();
+    displaced.put(start + records, earlier);
+    return batch("import-" + run + "-" + start, items.values(), records, start + records);
+  }
+
+  private static ImportWriter.Batch batch(
+      String requestId, Collection<Item> items, int records, long end) {
+    List<ImportRecord> kept = items.stream().map(Item::record).toList();
     return new ImportWriter.Batch(
-        "import-" + run + "-" + start,
-        UpsertBody.of(items.values().stream().map(Item::json).toList()),
+        requestId,
+        UpsertBody.of(items.stream().map(Item::json).toList()),
         Optional.of(() -> UpsertBody.of(kept.stream().map(UpsertBody::withNumbers).toList())),
         records,
-        start + records,
-        List.copyOf(items.keySet()),
+        end,
+        kept.stream().map(ImportRecord::id).toList(),
         kept.stream().map(ImportRecord::place).toList());
   }
 
@@ -227,20 +243,29 @@ final class ImportRun {
     return ITEM.matcher(e.field().orElse("")).replaceFirst("$2");
   }
 
-  private OptionalInt leaveOut(
+  /** Returns the other records of the batch, and the one that the refused record has displaced. */
+  private Optional<List<ImportWriter.Batch>> leaveOut(
       ImportWriter.Batch batch, ApiException e, ImportState state, Consumer<RejectedRow> listener) {
-    OptionalInt subject =
-        e.status() == 400 || e.status() == 413 ? subject(batch, e) : OptionalInt.empty();
-    subject.ifPresent(index -> {
-      String reason = e.getMessage() + (field(e).isEmpty() ? "" : " (" + field(e) + ")");
-      var row =
-          new RejectedRow(
-              batch.places().get(index).toString(), Optional.of(batch.ids().get(index)), reason);
-      state.refuse(batch.end(), row);
-      refused.incrementAndGet();
-      listener.accept(row);
-    });
-    return subject;
+    OptionalInt subject = subject(batch, e);
+    if (subject.isEmpty() || (e.status() != 400 && e.status() != 413)) {
+      return Optional.empty();
+    }
+    Place place = batch.places().get(subject.getAsInt());
+    String id = batch.ids().get(subject.getAsInt());
+    String reason = e.getMessage() + (field(e).isEmpty() ? "" : " (" + field(e) + ")");
+    var row = new RejectedRow(place.toString(), Optional.of(id), reason);
+    state.refuse(batch.end(), row);
+    refused.incrementAndGet();
+    listener.accept(row);
+    List<ImportWriter.Batch> rest = new ArrayList<>(BatchHalves.without(batch, subject.getAsInt()));
+    displaced.getOrDefault(batch.end(), List.of()).reversed().stream()
+        .filter(item -> item.record().id().equals(id) && item.record().place().key() < place.key())
+        .findFirst()
+        .map(item ->
+            batch(
+                "import-" + state.run() + "-before-" + place.key(), List.of(item), 1, batch.end()))
+        .ifPresent(rest::add);
+    return Optional.of(rest);
   }
 
   /** The refusal with the place and the id of the record that it is about. */

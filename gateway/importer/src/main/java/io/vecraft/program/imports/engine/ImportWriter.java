@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -52,8 +51,8 @@ public final class ImportWriter implements AutoCloseable {
   /** The smallest body that a proxy or the server has refused as too large. */
   private final AtomicInteger refusedBytes = new AtomicInteger(Integer.MAX_VALUE);
 
-  private volatile BiFunction<Batch, ApiException, OptionalInt> leftOut =
-      (_, _) -> OptionalInt.empty();
+  private volatile BiFunction<Batch, ApiException, Optional<List<Batch>>> leftOut =
+      (_, _) -> Optional.empty();
 
   /** Whether the server is of a release that takes no vectors as base64. */
   private volatile boolean needsNumbers;
@@ -110,11 +109,11 @@ public final class ImportWriter implements AutoCloseable {
   /**
    * Sends a refused batch again without its bad record.
    *
-   * @param record returns the position of that record in the batch, or empty to let the batch fail;
-   *     is called by any thread
+   * @param rest returns what is sent in place of the batch, or empty to let the batch fail; is
+   *     called by any thread
    */
-  void leaveOut(BiFunction<Batch, ApiException, OptionalInt> record) {
-    leftOut = record;
+  void leaveOut(BiFunction<Batch, ApiException, Optional<List<Batch>>> rest) {
+    leftOut = rest;
   }
 
   /**
@@ -164,8 +163,7 @@ public final class ImportWriter implements AutoCloseable {
       boolean isRefused = e.status() == 413 && !e.code().equals("outcome_unknown");
       halves = isRefused ? BatchHalves.of(batch) : List.of();
       if (halves.isEmpty()) {
-        return BatchHalves.without(
-            batch, leftOut.apply(batch, e).orElseThrow(() -> refused.apply(batch, e)));
+        return leftOut.apply(batch, e).orElseThrow(() -> refused.apply(batch, e));
       }
       refusedBytes.accumulateAndGet(batch.body().length, Math::min);
       return halves;

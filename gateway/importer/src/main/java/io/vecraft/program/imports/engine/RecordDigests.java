@@ -58,6 +58,11 @@ record RecordDigests(
     return parts;
   }
 
+  /** Whether the collection makes the vector of this record of a file. */
+  boolean isEmbeddedBy(ImportTarget target) {
+    return target.embeds() && vector == NONE && text != NONE;
+  }
+
   void write(DataOutput out) throws IOException {
     for (long digest : new long[] {vector, vectors, text, metadata, expiry, passages}) {
       out.writeLong(digest);
