@@ -1,6 +1,5 @@
 package io.vecraft.program.imports;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ final class FileSource implements RecordSource {
    * @param name for places; empty if it is the only file
    * @param fields that its folders give to each of its records
    */
-  record Part(Path path, String name, RecordFile file, ObjectNode fields) {}
+  record Part(Path path, String name, RecordFile file, FolderFields fields) {}
 
   /**
    * Which rows become records.
@@ -126,7 +125,7 @@ final class FileSource implements RecordSource {
       }
       record = record.withoutText().withWarning(WITHOUT_VECTOR);
     }
-    return Optional.of(FolderFields.addedTo(record, parts.get(part).fields()));
+    return Optional.of(parts.get(part).fields().addedTo(record));
   }
 
   private void refuseOtherDimension(ImportRecord record, Place own) {

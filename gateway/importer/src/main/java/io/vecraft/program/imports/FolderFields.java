@@ -3,6 +3,7 @@ package io.vecraft.program.imports;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.index.filter.FieldType;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -20,14 +21,25 @@ final class FolderFields {
   /** What Hive, Spark, Arrow and DuckDB call the folder of the rows without a value. */
   private static final String NO_VALUE = "__HIVE_DEFAULT_PARTITION__";
 
-  private FolderFields() {}
+  private final ObjectNode fields;
+  private final String json;
+
+  /** The names as JSON writes them. */
+  private final List<String> keys;
+
+  private FolderFields(ObjectNode fields) {
+    this.fields = fields;
+    this.json = fields.toString();
+    this.keys =
+        FieldNames.of(fields).stream().map(name -> TextNode.valueOf(name).toString()).toList();
+  }
 
   static boolean isField(Path folder) {
     return String.valueOf(folder.getFileName()).indexOf('=') > 0;
   }
 
   /** The fields of each part. All values of a field have one type, as the cells of a column do. */
-  static List<ObjectNode> of(InputFiles input, ImportOptions options, Consumer<String> notices) {
+  static List<FolderFields> of(InputFiles input, ImportOptions options, Consumer<String> notices) {
     List<Map<String, String>> cells = input.parts().stream().map(FolderFields::cells).toList();
     Map<String, ColumnScan> scans = new TreeMap<>();
     for (Map<String, String> row : cells) {
@@ -56,7 +68,7 @@ final class FolderFields {
         }
       }
     });
-    return all;
+    return all.stream().map(FolderFields::new).toList();
   }
 
   private static Map<String, String> cells(InputFiles.Part part) {
@@ -79,9 +91,16 @@ final class FolderFields {
   }
 
   /** The record with the fields. Some writers keep them in the file too, whose values then stay. */
-  static ImportRecord addedTo(ImportRecord record, ObjectNode fields) {
+  ImportRecord addedTo(ImportRecord record) {
     if (fields.isEmpty()) {
       return record;
+    }
+    String own = new String(record.metadataJson(), StandardCharsets.UTF_8);
+    if (keys.stream().noneMatch(own::contains)) {
+      // Joining the texts spares parsing and writing every record again.
+      String all =
+          own.equals("{}") ? json : own.substring(0, own.length() - 1) + "," + json.substring(1);
+      return record.withMetadata(all.getBytes(StandardCharsets.UTF_8));
     }
     ObjectNode metadata = record.metadata();
     fields.forEachEntry((name, value) -> {

@@ -56,7 +56,9 @@ final class Metadata {
   }
 
   static byte[] bytes(ObjectNode metadata) {
-    return metadata.toString().getBytes(StandardCharsets.UTF_8);
+    return metadata.isEmpty()
+        ? Vectors.noMetadata()
+        : metadata.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /** Moves the inner fields up; returns the warnings about the record. */

@@ -1,6 +1,5 @@
 package io.vecraft.program.imports;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ public final class Survey {
     this.mayEmbed = mayEmbed;
     notices.addAll(input.notices());
     List<RecordFile> files = scanAll(options, checked);
-    List<ObjectNode> fields = FolderFields.of(input, options, notices::add);
+    List<FolderFields> fields = FolderFields.of(input, options, notices::add);
     for (int i = 0; i < files.size(); i++) {
       Path path = input.parts().get(i).path();
       if (files.get(i).outline().rows() < limit) {

@@ -151,6 +151,15 @@ class DumpsTest {
   }
 
   @Test
+  void aFieldOfAFolderJoinsThoseOfTheRecordUnlessItHasAValueThere() throws IOException {
+    String rows = "{'vector':[1],'n':'ü'}\n{'vector':[1],'lang':'en'}\n{'vector':[1],'lang':null}";
+    Imported.write(
+        Files.createDirectory(directory.resolve("lang=de")), "a.jsonl", rows.replace('\'', '"'));
+    assertThat(Imported.read(directory).metadata())
+        .containsExactly("{\"n\":\"ü\",\"lang\":\"de\"}", "{\"lang\":\"en\"}", "{\"lang\":\"de\"}");
+  }
+
+  @Test
   void aFolderGivesItsFieldsUnlessAFileIsNamedAlone() throws IOException {
     Path folder =
         Files.createDirectories(directory.resolve("run=7/data/lang=de/_temporary")).getParent();

@@ -1,5 +1,6 @@
 package io.vecraft.program.imports.engine;
 
+import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +31,7 @@ final class DuplicateIds implements AutoCloseable {
 
   private final int bucketEntries;
   private final ByteBuffer[] buckets = new ByteBuffer[BUCKETS];
-  private final MessageDigest sha = ImportState.sha256();
+
   private Path directory = Path.of("");
 
   /**
@@ -60,7 +60,7 @@ final class DuplicateIds implements AutoCloseable {
 
   /** Takes the next id of the file; places increase. */
   void add(String id, long place) {
-    byte[] digest = sha.digest(id.getBytes(StandardCharsets.UTF_8));
+    byte[] digest = Hashing.murmur3_128().hashBytes(id.getBytes(StandardCharsets.UTF_8)).asBytes();
     int bucket = digest[0] & 0xff;
     ByteBuffer entries = buckets[bucket];
     if (entries == null) {

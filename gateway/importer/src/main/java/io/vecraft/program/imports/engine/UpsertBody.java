@@ -18,21 +18,23 @@ final class UpsertBody {
   private static final JsonFactory JSON =
       JsonFactory.builder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
 
+  private static final byte[] START = "{\"vectors\":[".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] END = {']', '}'};
+
   private UpsertBody() {}
 
   /** The body of a request with records that are written already. */
   static byte[] of(List<byte[]> records) {
-    int bytes = records.stream().mapToInt(record -> record.length + 1).sum();
-    ByteArrayOutputStream body = new ByteArrayOutputStream(bytes + 16);
-    body.writeBytes("{\"vectors\":[".getBytes(StandardCharsets.UTF_8));
+    int bytes = records.stream().mapToInt(record -> record.length).sum();
+    int commas = Math.max(0, records.size() - 1);
+    ByteBuffer body = ByteBuffer.allocate(START.length + bytes + commas + END.length).put(START);
     for (int i = 0; i < records.size(); i++) {
       if (i > 0) {
-        body.write(',');
+        body.put((byte) ',');
       }
-      body.writeBytes(records.get(i));
+      body.put(records.get(i));
     }
-    body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
-    return body.toByteArray();
+    return body.put(END).array();
   }
 
   /** A record with its vector as base64, so that neither side converts decimal numbers. */
