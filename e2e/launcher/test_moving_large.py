@@ -7,7 +7,9 @@ import os
 import subprocess
 import sys
 from collections.abc import Callable
+from pathlib import Path
 
+import duckdb
 import numpy as np
 import pyarrow as pa
 import pyarrow.parquet as pq
@@ -94,12 +96,32 @@ def test_a_folder_of_a_million_vectors_is_killed_twice_and_verified(program: Pro
     assert "1,000,000 equal, 0 missing" in run_import(program, server, folder, "--verify")
 
 
-def test_a_row_group_of_two_gibibytes_is_read(program: Program) -> None:
+def one_row_group(program: Program, part: pa.Table, times: int) -> Path:
     # The ids repeat, so that the server has little to store.
-    part = table(0, 100_000).set_column(0, "id", pa.array(np.arange(100_000) % 10))
-    whole = pa.concat_tables([part] * 22)
+    part = part.set_column(0, "id", pa.array(np.arange(len(part)) % 10))
+    whole = pa.concat_tables([part] * times)
     file = program.directory / "parts.parquet"
     pq.write_table(whole, file, row_group_size=len(whole), use_dictionary=False, compression="none")
     assert pq.ParquetFile(file).metadata.row_group(0).total_byte_size > 2 << 30
-    server = program.serve("--data", "data")
-    assert "it holds 10." in run_import(program, server, file)
+    return file
+
+
+def test_a_row_group_of_two_gibibytes_is_read(program: Program) -> None:
+    part = table(0, 100_000).append_column("note", [["x" * 64] * 100_000])
+    file = one_row_group(program, part, 20)
+    assert "it holds 10." in run_import(program, program.serve("--data", "data"), file)
+
+
+def test_a_column_of_two_gibibytes_in_one_row_group_is_refused(program: Program) -> None:
+    file = one_row_group(program, table(0, 100_000), 22)
+    refused = program.serve("--data", "data").run("import", file, code=1)
+    assert "2 GiB or more in one column" in refused.stderr and "row_group_size" in refused.stderr
+
+
+def test_the_large_pages_of_duckdb_are_read(program: Program) -> None:
+    numbers = np.random.default_rng(0).standard_normal(60_000 * 1_536, "f4")
+    vectors = pa.FixedSizeListArray.from_arrays(numbers, 1_536)
+    file = program.directory / "parts.parquet"
+    rows = pa.table({"id": np.arange(len(vectors)) % 10, "embedding": vectors})
+    duckdb.from_arrow(rows).write_parquet(str(file))
+    assert "it holds 10." in run_import(program, program.serve("--data", "data"), file)

@@ -1,5 +1,6 @@
 package io.vecraft.program.imports;
 
+import dev.hardwood.HardwoodContext;
 import dev.hardwood.InputFile;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.logging.Logger;
 final class ParquetInput implements InputFile {
   /** The library's defaults hold up to 256 MiB and eight decoded pages for each column. */
   private static final Map<String, Integer> READ_AHEAD =
-      Map.of("sequentialChunkSize", 4 << 20, "maxCoalescedBytes", 4 << 20, "maxOutstanding", 2);
+      Map.of("sequentialChunkSize", 4 << 20, "maxCoalescedBytes", 4 << 20, "maxOutstanding", 1);
 
   /** The JDK copies each read through a native buffer of its size, which the thread keeps. */
   private static final int READ_BYTES = 256 << 10;
@@ -25,13 +26,20 @@ final class ParquetInput implements InputFile {
   /** The library logs which instructions it uses; held here so that its level stays. */
   private static final Logger LIBRARY = Logger.getLogger("dev.hardwood");
 
+  /** Each thread that decodes keeps buffers of the size of a page, which DuckDB makes 100 MB. */
+  static final HardwoodContext DECODER = decoder();
+
   private final Path file;
   private final FileChannel channel;
 
   ParquetInput(Path file) throws IOException {
-    configureLibrary();
     this.file = file;
     this.channel = FileChannel.open(file);
+  }
+
+  private static HardwoodContext decoder() {
+    configureLibrary();
+    return HardwoodContext.create(1);
   }
 
   /** Must be called before the library is first used. */

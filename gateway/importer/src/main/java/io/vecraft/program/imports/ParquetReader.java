@@ -75,7 +75,7 @@ final class ParquetReader implements RecordReader {
     this.records = JsonRecords.ofRows(file, options, columns);
     this.parquet = open(file);
     try {
-      refuseCompression();
+      refuseChunks();
       fields = parquet.getFileSchema().getRootNode().children();
       names = fields.stream().map(SchemaNode::name).toList();
       isExport = ExportedParquet.hasColumns(names);
@@ -171,14 +171,22 @@ final class ParquetReader implements RecordReader {
   private static ParquetFileReader open(Path file) throws IOException {
     ParquetInput input = new ParquetInput(file);
     try {
-      return ParquetFileReader.open(input);
+      return ParquetFileReader.open(input, ParquetInput.DECODER);
     } catch (IOException | RuntimeException e) {
       input.close();
       throw new ImportException(file + " is not a whole Parquet file", e);
     }
   }
 
-  private void refuseCompression() {
+  private void refuseChunks() {
+    for (var group : parquet.getFileMetaData().rowGroups()) {
+      if (group.columns().stream()
+          .anyMatch(column -> column.metaData().totalCompressedSize() > Integer.MAX_VALUE)) {
+        throw new ImportException(
+            "%s has a row group with 2 GiB or more in one column, which cannot be read; write it with a smaller row_group_size, such as 100000"
+                .formatted(file));
+      }
+    }
     if (parquet.getFileMetaData().rowGroups().stream()
         .flatMap(group -> group.columns().stream())
         .anyMatch(column -> column.metaData().codec() == CompressionCodec.LZO)) {
