@@ -38,7 +38,7 @@ def service(shared_service):
 @pytest.fixture(scope="session")
 def server(tmp_path_factory, shared_service):
     with closing(Host(tmp_path_factory.mktemp("shared"))) as host:
-        yield host.start("--embedding-url", shared_service.url)
+        yield host.standalone("--embedding-url", shared_service.url)
 
 
 @pytest.fixture

@@ -20,7 +20,7 @@ class Host(Program):
         super().__init__(directory)
         self.port = free_port()
 
-    def start(self, *options, data="data"):
+    def standalone(self, *options, data="data"):
         return self.serve("--data", data, *options, port=self.port)
 
 

@@ -71,7 +71,7 @@ def test_transfers_keep_their_sum_and_their_commits_while_everything_fails(progr
     with (
         ThreadPoolExecutor() as threads,
         closing(Postgres(programs)) as postgres,
-        closing(Shop(postgres, host.start(*allowed), host.directory)) as shop,
+        closing(Shop(postgres, host.standalone(*allowed), host.directory)) as shop,
         closing(Postgres(programs, primary=postgres)) as standby,
     ):
         postgres.configure(synchronous_standby_names=rng.choice(["*", "ANY 1 (*)"]))
@@ -91,7 +91,7 @@ def test_transfers_keep_their_sum_and_their_commits_while_everything_fails(progr
                     shop.follow(*service.options("text"))
                 elif victim == "vecraft":
                     shop.server.kill()
-                    shop.server = host.start(*allowed)
+                    shop.server = host.standalone(*allowed)
                 elif victim == "postgres":
                     shop.postgres.stop(signal.SIGKILL)
                     shop.postgres.start()
@@ -240,7 +240,7 @@ def test_after_losing_its_slot_it_writes_only_what_differs(private_shop):
 def test_while_vecraft_is_away_postgres_stops_and_a_restore_heals(programs, host):
     with (
         closing(Postgres(programs)) as postgres,
-        closing(Shop(postgres, host.start("--archive", "archive"), host.directory)) as shop,
+        closing(Shop(postgres, host.standalone("--archive", "archive"), host.directory)) as shop,
     ):
         # PostgreSQL asks for a reply after half of this time.
         postgres.configure(wal_sender_timeout="3s")
@@ -257,7 +257,7 @@ def test_while_vecraft_is_away_postgres_stops_and_a_restore_heals(programs, host
         postgres.stop()
         postgres.start()
         host.run("snapshot", "restore", "--to", "early", "--from", "archive", "--data", "new")
-        shop.server = host.start(data="new")
+        shop.server = host.standalone(data="new")
         assert written(before, shop.assert_equal()) == {"1", "3"}
 
 
