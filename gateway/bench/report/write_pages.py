@@ -10,7 +10,7 @@ import argparse
 import json
 import re
 import sys
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -45,24 +45,6 @@ COMMANDS = {
     "scaling": "scaling --calls 300",
     "folder": "vecraft bench folder COVID_QA --rounds 3"
     " --once qdrant-edge-py:int8,fastembed,lancedb,chromadb",
-    "cluster": "vecraft bench cluster --opensearch DIR --embeddings FILE",
-    "matrix": "vecraft bench matrix --divisor 1 --seconds 12",
-    "models": "compare_models.py SET...",
-    "precision": "measure_precision.py SET...",
-    "scifact": "measure_precision.py SCIFACT",
-    "multilingual": "measure_precision.py SET... --model multilingual",
-    "relevance": "vecraft bench relevance CISI",
-    "readers": "measure_readers.py WORK FOLDER...",
-    "notebook": "vecraft bench --only notebook --embeddings FILE --peers qdrant-edge-py"
-    " --once chromadb,lancedb",
-    "hybrid": "vecraft bench hybrid --texts SCIFACT/corpus.jsonl --documents 20000 --dimension 384"
-    " --queries 500 --peers qdrant-edge-py:sparse --once zvec --rounds 3",
-    "libraries": "vecraft bench --only hnswlib,protocol --embeddings FILE --peers hnswlib,rabitqlib"
-    " --only-default",
-    "qdrant": "vecraft bench qdrant",
-    "access": "vecraft bench access --seconds 60",
-    "text": "vecraft bench text",
-    "journal": "vecraft bench --only journal",
 }
 
 Row = dict[str, Any]
@@ -110,15 +92,6 @@ def reports() -> str:
         for name, command in COMMANDS.items()
     )
     return table(["report", "commit", "command"], lines, "---")
-
-
-def ours_and_peer() -> tuple[Row, Row]:
-    rows = {row["package"]: row for row in read("notebook")["notebook"]}
-    if min(rows["vecraft"]["rounds"], rows[PEER]["rounds"]) < README_ROUNDS_MIN:
-        sys.exit(f"notebook.json needs {README_ROUNDS_MIN} rounds of vecraft and {PEER}")
-    if not rows["vecraft"]["pause s"]:
-        sys.exit("notebook.json is of a server that did not linger: stop the others that do")
-    return rows["vecraft"], rows[PEER]
 
 
 def summary() -> str:
@@ -189,69 +162,6 @@ def million() -> str:
     return table(header, map(line, systems))
 
 
-def whole(report: str, *names: str) -> str:
-    """Tables of a report with all their columns."""
-    return "\n".join(columns(rows, *rows[0]) for rows in map(read(report).__getitem__, names))
-
-
-def precision() -> str:
-    names = ("precision", "scifact", "multilingual")
-    rows = [row for name in names for row in read(name)["precision"]]
-    return columns(rows, *rows[0])
-
-
-def python_ratios() -> Iterator[Line]:
-    ours, peer = ours_and_peer()
-    for what, figure in (
-        ("first answer of a script, lingering server", "next answer s"),
-        ("first answer of a script, no server running", "first answer s"),
-        ("one query from Python, warm server, P50", "P50 ms"),
-    ):
-        yield what, PEER, ours[figure] / peer[figure]
-    (best,) = where(read("notebook")["notebook_ratios"], {"figure": "indexed s"})
-    yield "import, until all is indexed", best["best peer"], best["vecraft : peer"]
-
-
-def hybrid_ratios() -> Iterator[Line]:
-    for kind in ("text", "hybrid"):
-        (best,) = where(read("hybrid")["hybrid_ratios"], {"figure": f"{kind} P50 ms"})
-        yield f"{kind} query from Python, P50", best["fastest peer"], best["vecraft : peer"]
-
-
-def library_ratios() -> Iterator[Line]:
-    report = read("libraries")
-    for recall in (0.95, 0.99):
-        ours, peer = (
-            max(row[f"qps@{recall}"] for row in report["hnswlib"] if row["engine"].startswith(name))
-            for name in ("vecraft", "SymphonyQG")
-        )
-        yield f"the index alone at recall {recall}, queries/s", "SymphonyQG", ours / peer
-    wanted = {"codes": "default", "protocol": "REST", "connections": 4}
-    for row in where(report["overhead"], wanted):
-        what = f"the server's processor time a query at recall {row['recall']:.2f}"
-        yield what, f"hnswlib alone at {row['hnswlib recall']}", row["ratio"]
-
-
-def protocol_ratios() -> Iterator[Line]:
-    micros = {row["case"]: row["cpu us"] for row in read("qdrant")["qdrant"]}
-    for case in ("native gRPC", "Qdrant REST query"):
-        yield f"a search by {case}", "native REST", micros[case] / micros["native REST"]
-
-
-def part_ratios() -> Iterator[Line]:
-    for row in where(read("text")["text_queries"], {"k": 10, "words": 3}):
-        yield f"a query of three words, {row['documents']}", "Lucene", row["vecraft : lucene"]
-    for row in where(read("text")["text_writes"], {"documents": "new"}):
-        yield "indexing a text", "Lucene", row["vecraft : lucene"]
-    for row in where(read("journal")["journal"], {"record bytes": 512, "batch": 1}):
-        yield "appends/s of the journal", "writing and syncing a file", row["journal : plain"]
-
-
-def ratios() -> str:
-    parts = (python_ratios, hybrid_ratios, library_ratios, protocol_ratios, part_ratios)
-    return table(["Vecraft", "against", "ratio"], (line for part in parts for line in part()))
-
-
 def erasure() -> str:
     steps = [row for row in read("erasure")["steps"] if row["step"] not in ("before", "done")]
     ours, other = (where(steps, {"build": build}) for build in ("this", "other"))
@@ -269,26 +179,6 @@ def scaling() -> str:
         for row in read("scaling")["goals"]
     )
     return table(["figure", "measured", "goal"], lines)
-
-
-def latencies(rows: list[Row], *first: str) -> str:
-    """A latency is followed by the expected one, where the row has that."""
-
-    def shown(row: Row) -> Row:
-        expected = ((name, row[f"expected {name}"]) for name in row if f"expected {name}" in row)
-        return row | {name: f"{number(row[name])} ({ms})" for name, ms in expected}
-
-    if any(row["not carried"] for row in rows):
-        sys.exit("matrix.json has a load that was not carried, which the page must say")
-    levels = ("eventual", "bounded", "own writes", "strong")
-    return columns(map(shown, rows), *first, *levels)
-
-
-def matrix() -> str:
-    report = read("matrix")
-    if report["divisor"] != 1 or not report["seconds"]:
-        sys.exit("matrix.json must be of a run with --divisor 1 and --seconds")
-    return latencies(report["matrix"], "dimension", "vectors", "shards", "lag")
 
 
 def overload() -> str:
@@ -320,38 +210,15 @@ def vanish() -> str:
     return table([*titles.values()], lines)
 
 
-def cluster() -> str:
-    report = read("cluster")
-
-    def line(system: Row) -> Line:
-        own = where(report["requests"], {"system": system["system"]})
-        cpu = {row["request"]: row["cpu ms"] for row in own}
-        (write,) = where(own, {"request": "write"})
-        rest = (system["memory MiB"], system["idle cores"])
-        return [system["system"], *(cpu.get(x, "") for x in requests), write["alone P50 ms"], *rest]
-
-    requests = ("search", "strong search", "write")
-    header = ["system", *requests, "lone write, P50 ms", "memory MiB", "idle cores"]
-    return table(header, map(line, report["systems"]))
-
-
 FIGURES: dict[str, Callable[[], str]] = {
     **{f.__name__: f for f in (summary, headline, live, vanish, overload, erasure, scaling)},
-    **{f.__name__: f for f in (goals, cluster, matrix, precision, ratios, reports, slow_reads)},
+    **{f.__name__: f for f in (goals, reports, slow_reads)},
     "million": million,
     "restores": lambda: columns(
         read("restores")["restores"], "times the history", "archive MiB", "seconds"
     ),
     "checkpoints": lambda: columns(read("checkpoints")["restores"], "step", "seconds"),
-    "shards": lambda: latencies(read("matrix")["shards"], "shards"),
     "folder": lambda: by_package(read("folder")["folder"], {"rounds": "rounds"} | FOLDER_TITLES),
-    "models": lambda: whole("models", "cosines"),
-    "thresholds": lambda: whole("precision", "thresholds"),
-    "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
-    "readers": lambda: whole("readers", "readers"),
-    "access": lambda: columns(
-        read("access")["access"], "case", "compared with", "added %", "standard error %"
-    ),
 }
 
 
