@@ -37,6 +37,7 @@ final class NativeMemory {
   private static final int MADV_DONTNEED_LINUX = 4;
   private static final int MADV_HUGEPAGE_LINUX = 14;
   private static final int MADV_NOHUGEPAGE_LINUX = 15;
+  private static final int MADV_POPULATE_READ_LINUX = 22;
   private static final int MADV_COLLAPSE_LINUX = 25;
   private static final Optional<Calls> CALLS = Calls.find();
   private static final Optional<Slots> SLOTS =
@@ -88,6 +89,18 @@ final class NativeMemory {
           MemorySegment.ofAddress(range.address() - before).reinterpret(before + range.byteSize());
       int ignored = CALLS.get().advise(pages, MADV_WILLNEED);
     }
+  }
+
+  /**
+   * Reads all pages of a mapping and enters them into the page table. Unlike an access, this
+   * reports a bad sector without a signal.
+   *
+   * @return false if a page cannot be read, and on systems other than Linux 5.14 or later
+   */
+  static boolean populate(MemorySegment mapping) {
+    return CALLS
+        .filter(c -> c.linux && c.advise(mapping, MADV_POPULATE_READ_LINUX) == 0)
+        .isPresent();
   }
 
   private record Calls(

@@ -300,13 +300,17 @@ final class RowFile {
    * changed since.
    */
   void verifyAll() {
+    boolean isInMemory = !source.isMapped() || NativeMemory.populate(source);
     for (int block = 0; block < checksums.length; block++) {
-      if (verified[block] == 0) {
-        int end = endOfUnverified(block, checksums.length);
+      if (verified[block] != 0) {
+        continue;
+      }
+      int end = endOfUnverified(block, checksums.length);
+      if (isInMemory) {
+        accept(slice(data, block, end), block, false);
+      } else {
         compare(block, end, false);
-        if (source.isMapped()) {
-          slice(source, block, end).load();
-        }
+        slice(source, block, end).load();
       }
     }
     VarHandle.acquireFence();

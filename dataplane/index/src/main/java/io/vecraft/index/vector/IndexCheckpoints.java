@@ -174,18 +174,15 @@ final class IndexCheckpoints {
     }
   }
 
-  void verifyAll() {
+  void verifyWalked() {
     Scratch scratch = changes.borrow();
     try {
       scratch.access.verifyAll();
-      if (scratch.access.encoding() != exact) {
-        scratch.access.encoding().verifyAll();
-      }
+      scratch.access.encoding().verifyAll();
     } finally {
       scratch.giveBack();
     }
     graph.verifyAll();
     copies.verifyAll();
-    exact.verifyAll();
   }
 }

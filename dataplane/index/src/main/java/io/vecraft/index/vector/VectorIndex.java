@@ -718,7 +718,27 @@ public final class VectorIndex implements Releasable, AutoCloseable {
    * @throws DamagedBlockException at the first damaged block
    */
   public void verifyAll() {
-    checkpoints.verifyAll();
+    verifyWalked();
+    verifyRescored();
+  }
+
+  /**
+   * The first part of {@link #verifyAll}: the graph, and the codes or values that walks compare.
+   */
+  public void verifyWalked() {
+    checkpoints.verifyWalked();
+  }
+
+  /** The rest of {@link #verifyAll}: exact values that are read only for the last candidates. */
+  public void verifyRescored() {
+    if (rescoredBytes() > 0) {
+      exact.verifyAll();
+    }
+  }
+
+  /** The part of {@link #offHeapBytes} that {@link #verifyRescored} reads. */
+  public long rescoredBytes() {
+    return changes.access().encoding() == exact ? 0 : exact.offHeapBytes();
   }
 
   @Override

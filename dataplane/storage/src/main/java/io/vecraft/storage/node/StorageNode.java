@@ -44,6 +44,8 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.shard.read.TenantSpread;
+import io.vecraft.storage.shard.state.Preload;
+import io.vecraft.storage.shard.state.ShardState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A storage node: a replica of every shard that the SYSTEM log places on it, fed from the journal.
@@ -61,9 +64,6 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private static final Duration FIRST_ANSWERS = Duration.ofSeconds(1);
   private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
   private static final long EARLY_REPLAY_MS = 50;
-
-  /** Little enough to stay in the page cache. */
-  private static final long VERIFIED_AHEAD_BYTES = 512 << 20;
 
   private final StorageConfig config;
   private final HeldDirectory directory;
@@ -176,14 +176,20 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   }
 
   /**
-   * Verifies the blocks of small vector indexes. Otherwise the first searches do that, each for the
-   * blocks that it reads, which takes several times as long as the search. An interrupt ends it.
+   * Runs a {@link Preload} of all replicas. A search reads every shard, so each step is done for
+   * all of them before the next. An interrupt ends it.
    */
   public void verifyIndexes() {
-    long left = VERIFIED_AHEAD_BYTES;
+    var preload = new Preload(MemoryBudget.forFiles(config.resources().get()));
+    preload(preload::walked);
+    preload(preload::records);
+    preload(preload::rescored);
+  }
+
+  private void preload(Consumer<ShardState> step) {
     for (ShardReplica replica : registry.serving()) {
       try {
-        left = replica.verifyIndexes(left);
+        replica.preload(step);
       } catch (VecraftException e) {
         // It has left, or its damage is reported and it is being rebuilt.
       }
@@ -214,6 +220,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    */
   public void catchUpTo(long stamp) {
     registry.catchUpTo(stamp);
+  }
+
+  /** Keeps the replicas of these shards from being current, until the next call. */
+  public void holdBack(Set<ShardId> shards) {
+    registry.holdBack(shards);
   }
 
   /** Has {@link #close} write checkpoints, as far as that takes only a few seconds. */

@@ -10,10 +10,12 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.TestSearch;
+import io.vecraft.storage.shard.state.Preload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -424,6 +426,11 @@ class CheckpointDamageTest {
     put(shard("node"), whole);
     remove(shard("node").resolveSibling("shard-0.damaged"));
     try (StorageNode node = open("node", List.of())) {
+      var replica = (ShardReplica) reader(node);
+      var scarce = new Preload(16 << 20);
+      replica.preload(scarce::walked);
+      replica.preload(scarce::rescored);
+      assertThat(reader(node).stats().damage()).as("beyond the memory").isEmpty();
       Thread.currentThread().interrupt();
       node.verifyIndexes();
       assertThat(Thread.interrupted()).isTrue();

@@ -40,6 +40,12 @@ public record MemoryBudget(long needed, long available) {
     return limit - Math.min(process, limit / 2);
   }
 
+  /** The memory in which mapped files can stay now. */
+  public static long forFiles(List<ResourceUse> uses) {
+    ResourceUse memory = memory(uses);
+    return Math.min(byFormula(uses), memory.limit() - memory.used());
+  }
+
   /** Whether writes would still be taken with so many more bytes outside the heap. */
   public static boolean hasRoom(List<ResourceUse> uses, long bytes) {
     return find(uses, Resource.MEMORY).filter(use -> use.used() + bytes >= use.limit()).isEmpty()

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -24,6 +25,7 @@ public final class ReplicaRegistry {
   private final BulkTurns bulkTurns = new BulkTurns();
   private volatile Catalog newest;
   private volatile long startGoal;
+  private volatile Set<ShardId> heldBack = Set.of();
 
   /**
    * @param catalog the newest catalog whose new collections have been opened
@@ -111,8 +113,15 @@ public final class ReplicaRegistry {
     startGoal = stamp;
   }
 
-  public long startGoal() {
-    return startGoal;
+  /** The replicas of these shards are not current, whatever they have reached. */
+  public void holdBack(Set<ShardId> shards) {
+    heldBack = Set.copyOf(shards);
+  }
+
+  public long startGoal(ShardId shard) {
+    // Read first: shards are held back before the goal falls.
+    long goal = startGoal;
+    return heldBack.contains(shard) ? Long.MAX_VALUE : goal;
   }
 
   /** Where a shard is placed; empty when its collection is not in the catalog. */

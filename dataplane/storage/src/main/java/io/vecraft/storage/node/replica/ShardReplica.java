@@ -4,7 +4,6 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
-import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -24,6 +23,7 @@ import io.vecraft.storage.shard.read.TenantSpread;
 import io.vecraft.storage.shard.rewrite.Horizon;
 import io.vecraft.storage.shard.state.BulkTerms;
 import io.vecraft.storage.shard.state.PassageValues;
+import io.vecraft.storage.shard.state.Preload;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.VersionTable;
@@ -173,22 +173,14 @@ public final class ShardReplica extends ReplicaReads {
   }
 
   /**
-   * Verifies the blocks of those vector indexes that fit into so many bytes.
+   * Runs a step of a {@link Preload}.
    *
-   * @return the bytes that are left
    * @throws VecraftException if the replica answers no reads, or is found damaged
    */
-  public long verifyIndexes(long bytes) {
-    return use(lease -> {
-      long left = bytes;
-      for (ShardVectors vectors : lease.state().graphs()) {
-        VectorIndex index = vectors.index().orElse(null);
-        if (index != null && index.offHeapBytes() <= left) {
-          left -= index.offHeapBytes();
-          index.verifyAll();
-        }
-      }
-      return left;
+  public void preload(Consumer<ShardState> step) {
+    use(lease -> {
+      step.accept(lease.state());
+      return true;
     });
   }
 
@@ -473,7 +465,7 @@ public final class ShardReplica extends ReplicaReads {
     Standing now = settled();
     return now.refusal().isPresent() || now.feed().filter(Feed::isRebuilding).isPresent()
         ? Long.MAX_VALUE
-        : registry.startGoal();
+        : registry.startGoal(shard());
   }
 
   @Override

@@ -301,6 +301,10 @@ public final class PayloadLog implements AutoCloseable {
     return log;
   }
 
+  void verifyAll() {
+    log.verifyAll();
+  }
+
   long offHeapBytes() {
     return log.offHeapBytes();
   }

@@ -498,6 +498,12 @@ public final class ShardVectors implements AutoCloseable {
     return newest.write(directory, generation, count, asOf);
   }
 
+  /** Verifies the stored blocks that a walk reads. */
+  void verifyWalked() {
+    index.ifPresent(VectorIndex::verifyWalked);
+    newest.verifyAll();
+  }
+
   long offHeapBytes() {
     return newest.offHeapBytes() + index.map(VectorIndex::offHeapBytes).orElse(0L);
   }

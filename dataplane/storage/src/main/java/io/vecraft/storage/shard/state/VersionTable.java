@@ -276,6 +276,11 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
     return ends.write(directory, generation, count, asOf);
   }
 
+  void verifyAll() {
+    ends.verifyAll();
+    rows.verifyAll();
+  }
+
   long offHeapBytes() {
     return rows.offHeapBytes() + ends.offHeapBytes();
   }
