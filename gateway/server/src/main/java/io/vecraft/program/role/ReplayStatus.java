@@ -14,9 +14,11 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * report how far it lags later.
  *
  * <p>It then warms up, as long as other nodes serve all its shards. Its replicas are not current
- * meanwhile, so reads prefer those nodes. Safe for concurrent use.
+ * meanwhile, so reads prefer those nodes. If one shard needs it earlier, the replicas of the others
+ * are held back until the indexes are read. Safe for concurrent use.
  */
 final class ReplayStatus implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayStatus.class);
@@ -41,6 +44,7 @@ final class ReplayStatus implements AutoCloseable {
   private static final long HEARING_MS = 1_000;
 
   private final StorageNode storage;
+  private final Runnable preload;
   private final StampClock clock;
   private final Duration warmUp;
   private final Supplier<List<StorageNodeView>> others;
@@ -48,12 +52,17 @@ final class ReplayStatus implements AutoCloseable {
   private final Deadline othersHeard = Deadline.afterMillis(HEARING_MS);
   private final BackgroundLoop loop;
   private volatile Optional<StorageWarming> warming = Optional.empty();
+
+  /** The shards whose indexes are not read yet and that other nodes serve; of the loop. */
+  private final Set<ShardId> cold = new HashSet<>();
+
   private boolean mayWarm; // of the loop
   private long goal; // of the loop; 0: the clock has not answered
   private volatile Optional<String> problem = Optional.of("the clock has not answered yet");
 
   private ReplayStatus(
       StorageNode storage,
+      Runnable preload,
       StampClock clock,
       Duration warmUp,
       Supplier<List<StorageNodeView>> others,
@@ -63,21 +72,27 @@ final class ReplayStatus implements AutoCloseable {
     this.others = others;
     this.mayWarm = warmUp.isPositive();
     this.storage = storage;
+    this.preload = preload;
     this.clock = clock;
+    if (mayWarm) {
+      storage.readers().forEach(replica -> cold.add(replica.shard()));
+    }
     this.loop = new BackgroundLoop("replay-status", LOOK_EVERY, this::look);
   }
 
   /**
+   * @param preload reads the indexes of the node
    * @param skipsDamaged whether a damaged replica need not catch up, since other roles are waiting
    */
   static ReplayStatus start(
       StorageNode storage,
+      Runnable preload,
       StampClock clock,
       Duration warmUp,
       Supplier<List<StorageNodeView>> others,
       boolean skipsDamaged) {
     storage.catchUpTo(Long.MAX_VALUE);
-    var status = new ReplayStatus(storage, clock, warmUp, others, skipsDamaged);
+    var status = new ReplayStatus(storage, preload, clock, warmUp, others, skipsDamaged);
     status.loop.wake();
     status.loop.start();
     return status;
@@ -94,31 +109,49 @@ final class ReplayStatus implements AutoCloseable {
     }
     if (goal != 0) {
       Optional<String> behind = behind(goal);
-      mayWarm = mayWarm && !isNeeded() && warming.filter(StorageWarming::isOver).isEmpty();
+      boolean isNeeded = releaseNeeded();
+      mayWarm = mayWarm && !isNeeded && warming.filter(StorageWarming::isOver).isEmpty();
+      if (warmUp.isPositive() && warming.isEmpty() && (behind.isEmpty() || !mayWarm)) {
+        warming = Optional.of(new StorageWarming(storage, preload, warmUp));
+      }
       if (!mayWarm) {
-        warming.ifPresent(StorageWarming::stop);
-        storage.catchUpTo(goal);
-      } else if (behind.isEmpty() && warming.isEmpty()) {
-        warming = Optional.of(new StorageWarming(storage, warmUp));
+        serve();
       }
       problem = mayWarm && behind.isEmpty() ? Optional.of("the node is warming up") : behind;
     }
-    if (problem.isEmpty()) {
+    if (problem.isEmpty() && cold.isEmpty()) {
       LOG.info("every replica has caught up");
       loop.stop();
     }
   }
 
-  /** Whether one of its shards has no current replica on another node. */
-  private boolean isNeeded() {
+  /** Ceases to hold back shards without a current replica elsewhere; false if there are none. */
+  private boolean releaseNeeded() {
+    if (!mayWarm && cold.isEmpty()) {
+      return false;
+    }
     List<StorageNodeView> nodes = others.get();
-    return othersHeard.passed()
-        && storage.readers().stream()
+    List<ShardId> needed =
+        storage.readers().stream()
             .map(ShardReader::shard)
-            .anyMatch(shard ->
-                nodes.stream()
-                    .flatMap(node -> node.reader(shard).stream())
-                    .noneMatch(ShardReader::isCurrent));
+            .filter(shard ->
+                othersHeard.passed()
+                    && nodes.stream()
+                        .flatMap(node -> node.reader(shard).stream())
+                        .noneMatch(ShardReader::isCurrent))
+            .toList();
+    needed.forEach(cold::remove);
+    return !needed.isEmpty();
+  }
+
+  /** Ends the warm-up searches, and lets replicas be current unless they are still cold. */
+  private void serve() throws InterruptedException {
+    warming.ifPresent(StorageWarming::stop);
+    if (warming.isEmpty() || warming.get().hasReadIndexes(LOOK_EVERY)) {
+      cold.clear();
+    }
+    storage.holdBack(cold);
+    storage.catchUpTo(goal);
   }
 
   private long ask() throws InterruptedException {

@@ -143,7 +143,12 @@ public final class StorageRole {
     ReplayStatus replay =
         node.add(
             ReplayStatus.start(
-                storage, clock, settings.warmUp(), nodes::others, node.roles().areSeveral()));
+                storage,
+                storage::verifyIndexes,
+                clock,
+                settings.warmUp(),
+                nodes::others,
+                node.roles().areSeveral()));
     nodes.add(storage);
     var service = new GrpcStorageService(storage, StorageRpcSettings.defaults(), node.admission());
     var placement = new GrpcPlacementService(storage, StorageRpcSettings.defaults());

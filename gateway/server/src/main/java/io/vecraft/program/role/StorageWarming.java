@@ -47,17 +47,22 @@ final class StorageWarming implements AutoCloseable {
   private volatile boolean stopped;
   private volatile int searches;
 
-  /** Starts it. */
-  StorageWarming(StorageNode node, Duration budget) {
+  /** Starts the searches, and in parallel {@code preload}, which reads the indexes. */
+  StorageWarming(StorageNode node, Runnable preload, Duration budget) {
     this.node = node;
     this.end = Deadline.afterMillis(budget.toMillis());
-    this.verifier = Threads.startOnPlatform("verifying", node::verifyIndexes);
+    this.verifier = Threads.startOnPlatform("verifying", preload);
     this.searcher = Threads.startOnPlatform("warming", this::run);
   }
 
-  /** Whether it has ended, or has used its time. */
+  /** Whether the indexes are read, and the searches have ended or have used their time. */
   boolean isOver() {
-    return end.passed() || !(searcher.isAlive() || verifier.isAlive());
+    return !verifier.isAlive() && (end.passed() || !searcher.isAlive());
+  }
+
+  /** Whether the indexes are read, or are within that time. */
+  boolean hasReadIndexes(Duration wait) throws InterruptedException {
+    return verifier.join(wait);
   }
 
   int searches() {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +65,7 @@ class StorageWarmingTest {
       })
   void itSearchesEachKindOfCollection(String definition) throws Exception {
     fill(definition);
-    try (var warming = new StorageWarming(node, HOUR)) {
+    try (var warming = new StorageWarming(node, node::verifyIndexes, HOUR)) {
       until(() -> warming.searches() > 300 || warming.isOver());
       assertThat(warming.searches()).isGreaterThan(300);
     }
@@ -73,7 +74,7 @@ class StorageWarmingTest {
   @Test
   void aNodeWithoutRecordsDoesNotWait() throws Exception {
     send("PUT", "", "{'dimension':2}", false);
-    try (var warming = new StorageWarming(node, HOUR)) {
+    try (var warming = new StorageWarming(node, node::verifyIndexes, HOUR)) {
       until(warming::isOver);
       assertThat(warming.searches()).isZero();
     }
@@ -89,7 +90,12 @@ class StorageWarmingTest {
     Duration budget = otherStays ? Duration.ofMillis(1) : HOUR;
     try (var status =
         ReplayStatus.start(
-            node, CLOCK, budget, () -> Uninterruptibles.takeUninterruptibly(others), false)) {
+            node,
+            node::verifyIndexes,
+            CLOCK,
+            budget,
+            () -> Uninterruptibles.takeUninterruptibly(others),
+            false)) {
       others.add(other);
       until(() -> status.check().problem().get().equals(Optional.of("the node is warming up")));
       assertThat(node.readers()).noneMatch(ShardReader::isCurrent);
@@ -97,6 +103,39 @@ class StorageWarmingTest {
       until(() ->
           others.add(otherStays ? other : List.of()) && status.check().problem().get().isEmpty());
       assertThat(node.readers()).allMatch(ShardReader::isCurrent);
+    }
+  }
+
+  @Test
+  void itsTimeDoesNotEndTheReadingOfIndexes() throws Exception {
+    var read = new Semaphore(0);
+    try (var warming = new StorageWarming(node, read::acquireUninterruptibly, Duration.ZERO)) {
+      boolean wasOver = warming.isOver();
+      read.release();
+      until(warming::isOver);
+      assertThat(wasOver).isFalse();
+    }
+  }
+
+  @Test
+  void onlyTheReplicaThatIsNeededIsCurrentBeforeTheIndexesAreRead() throws Exception {
+    fill("{'dimension':2,'shards':2}");
+    ShardReader needed = node.readers().getFirst();
+    StorageNode whole = server.nodes().getLast();
+    StorageNodeView other =
+        Reflection.newProxy(
+            StorageNodeView.class,
+            (_, method, args) ->
+                needed.shard().equals(args[0]) ? Optional.empty() : method.invoke(whole, args));
+    var read = new Semaphore(0);
+    try (var status =
+        ReplayStatus.start(
+            node, read::acquireUninterruptibly, CLOCK, HOUR, () -> List.of(other), false)) {
+      until(() -> status.check().problem().get().isEmpty());
+      List<ShardReader> current = node.readers().stream().filter(ShardReader::isCurrent).toList();
+      read.release();
+      assertThat(current).containsExactly(needed);
+      until(() -> node.readers().stream().allMatch(ShardReader::isCurrent));
     }
   }
 
