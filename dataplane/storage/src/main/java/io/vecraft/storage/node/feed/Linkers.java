@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 
 /**
  * Threads that put waiting vectors of all shards into their graphs, and texts and fields into their
- * indexes. While nothing waits, they help a compaction.
+ * indexes. While nothing waits, they help a compaction. They help a split in any case, because its
+ * children link again what an import adds to the parent meanwhile.
  */
 public final class Linkers implements AutoCloseable {
   private static final int YIELDING_BACKLOG_MAX = 256;
@@ -67,7 +68,7 @@ public final class Linkers implements AutoCloseable {
     }
   }
 
-  /** Offers work for idle times, in the place of what was offered before. */
+  /** Offers further work, in the place of what was offered before. */
   public void offer(Optional<SharedWork> work) {
     spare = work;
     announce();
@@ -89,7 +90,9 @@ public final class Linkers implements AutoCloseable {
       if (worked) {
         idleness.noticeChange();
       }
-      if (!worked && !spare.map(SharedWork::help).orElse(false) && !awaitAfter(now)) {
+      Optional<SharedWork> offered = worked ? spare.filter(SharedWork::isUrgent) : spare;
+      worked |= offered.map(SharedWork::help).orElse(false);
+      if (!worked && !awaitAfter(now)) {
         return;
       }
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Work of one thread in which a bounded number of others take part. Thread-safe. */
 public final class SharedWork implements AutoCloseable {
   private final int helpers;
+  private final boolean isUrgent;
   private final Semaphore places;
   private final BooleanSupplier step;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -18,9 +19,23 @@ public final class SharedWork implements AutoCloseable {
    * @param step does a little; false if there is nothing to do now
    */
   public SharedWork(int helpers, BooleanSupplier step) {
+    this(helpers, false, step);
+  }
+
+  private SharedWork(int helpers, boolean isUrgent, BooleanSupplier step) {
     this.helpers = helpers;
+    this.isUrgent = isUrgent;
     this.places = new Semaphore(helpers);
     this.step = step;
+  }
+
+  /** Work in which all others take part, in turns with their own. */
+  public static SharedWork urgent(BooleanSupplier step) {
+    return new SharedWork(Integer.MAX_VALUE, true, step);
+  }
+
+  boolean isUrgent() {
+    return isUrgent;
   }
 
   /** Takes a step if there is room; whether anything was done. */

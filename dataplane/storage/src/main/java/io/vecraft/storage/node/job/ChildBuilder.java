@@ -339,9 +339,7 @@ final class ChildBuilder {
       if (!copy.copy(stop)) {
         return false;
       }
-      try (var work =
-          new SharedWork(
-              cpu.furtherCores(), () -> !source.isLate().getAsBoolean() && copy.linkSome())) {
+      try (var work = SharedWork.urgent(() -> !source.isLate().getAsBoolean() && copy.linkSome())) {
         node.linkers().offer(Optional.of(work));
         return copy.link(stop, bytes -> MemoryBudget.hasRoom(config.resources().get(), bytes));
       } finally {
