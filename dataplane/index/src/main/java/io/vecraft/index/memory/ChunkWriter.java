@@ -28,9 +28,14 @@ final class ChunkWriter {
   /** What all chunks of a checkpoint have in common. */
   record Target(RowFormat format, Path directory, long generation, ChunkEditor editor) {}
 
+  /** The rows that are to be stored. */
+  interface Source {
+    MemorySegment verified(long row, long count);
+  }
+
   private final Target target;
   private final RowFormat format;
-  private final RowStore store;
+  private final Source store;
   private final PageMarks marks;
   private final int chunk;
   private final long first;
@@ -38,7 +43,7 @@ final class ChunkWriter {
   private final int pages;
 
   /** Of the first {@code rows} rows of a chunk. */
-  ChunkWriter(Target target, RowStore store, PageMarks marks, int chunk, long rows) {
+  ChunkWriter(Target target, Source store, PageMarks marks, int chunk, long rows) {
     this.target = target;
     this.format = target.format();
     this.store = store;
@@ -79,6 +84,34 @@ final class ChunkWriter {
     }
     deltas.add(writeDelta(changed.stream().toArray()));
     return new StoredChunk(before.base(), deltas, rows);
+  }
+
+  /**
+   * Adds rows of zeros to what the directory has of the chunk. The marks stay, so the next {@link
+   * #write} stores all changes.
+   */
+  StoredChunk pad(Optional<StoredChunk> stored) throws IOException {
+    if (stored.isPresent() && stored.get().rows() == rows) {
+      return stored.get();
+    }
+    try (Arena once = Arena.ofConfined()) {
+      MemorySegment content = NativeMemory.allocate(once, rows * format.rowBytes());
+      if (stored.isPresent()) {
+        // The last write has cleared the mark of its last page, but left out the later rows in it.
+        marks.mark((int) (stored.get().rows() >>> format.pageShift()));
+        StoredFile base = stored.get().base();
+        Path directory = target.directory();
+        RowFile.read(directory, base, content, format.rowBytes(), first, format.rowsAt(base));
+        for (Delta delta : stored.get().deltas()) {
+          RowDelta.open(format, directory, delta.file(), once)
+              .apply(content, 0, content.byteSize());
+        }
+      }
+      Source padded =
+          (row, count) ->
+              content.asSlice((row - first) * format.rowBytes(), count * format.rowBytes());
+      return new ChunkWriter(target, padded, PageMarks.NONE, chunk, rows).write(stored);
+    }
   }
 
   private StoredChunk writeWhole() throws IOException {

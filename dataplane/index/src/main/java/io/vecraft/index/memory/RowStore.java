@@ -485,6 +485,22 @@ public final class RowStore implements AutoCloseable {
    */
   public List<StoredFile> write(Path directory, long generation, long rows, ChunkEditor editor)
       throws IOException {
+    return write(new ChunkWriter.Target(format, directory, generation, editor), rows, false);
+  }
+
+  /**
+   * Stores the rows as the last {@link #write} did, and zeros for those after them. That write must
+   * have succeeded, for this directory and for no more rows.
+   */
+  public List<StoredFile> pad(Path directory, long generation, long rows) throws IOException {
+    assert !format.appendOnly() : "the zeros would never be replaced";
+    var into = new ChunkWriter.Target(format, directory, generation, ChunkEditor.NONE);
+    return write(into, rows, true);
+  }
+
+  private List<StoredFile> write(ChunkWriter.Target into, long rows, boolean pads)
+      throws IOException {
+    Path directory = into.directory();
     if (rows > capacity) {
       throw new IllegalArgumentException(
           "rows: %d is more than the %d of the store".formatted(rows, capacity));
@@ -497,13 +513,13 @@ public final class RowStore implements AutoCloseable {
       }
       int count = (int) ((rows + mask) >>> shift);
       stored.keySet().removeIf(chunk -> chunk >= count);
-      var into = new ChunkWriter.Target(format, directory, generation, editor);
       List<StoredFile> files = new ArrayList<>();
       for (int chunk = 0; chunk < count; chunk++) {
         long inChunk = Math.min(mask + 1, rows - ((long) chunk << shift));
         // Removed first, so that the chunk is written whole after a failure.
         Optional<StoredChunk> before = Optional.ofNullable(stored.remove(chunk));
-        StoredChunk now = new ChunkWriter(into, this, marks[chunk], chunk, inChunk).write(before);
+        var writer = new ChunkWriter(into, this::verified, marks[chunk], chunk, inChunk);
+        StoredChunk now = pads ? writer.pad(before) : writer.write(before);
         if (inChunk == mask + 1) {
           release(chunk, directory, now.base());
         }

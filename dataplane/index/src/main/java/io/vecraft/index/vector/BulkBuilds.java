@@ -40,28 +40,39 @@ public final class BulkBuilds {
     }
   }
 
-  /** The memory that a build would take: its scratch space, and the codes that it writes. */
-  public long bytesNeeded() {
-    VectorIndexConfig config = index.config();
-    int size = index.size();
-    return BulkBuild.bytes(config, size) + config.layoutBytes() * (size - index.linkedCount());
+  /** The memory that a build of the first vectors takes: its scratch space, and their codes. */
+  public long bytesNeeded(int count) {
+    long codes = index.config().layoutBytes() * Math.max(0, count - index.linkedCount());
+    return scratchBytes(count) + codes;
+  }
+
+  /** The part of {@link #bytesNeeded} that is free again when the build ends. */
+  public long scratchBytes(int count) {
+    return BulkBuild.bytes(index.config(), count);
   }
 
   /** The scratch memory of the build that is running. */
   public long bytesInUse() {
-    return build.map(running -> BulkBuild.bytes(index.config(), running.cut())).orElse(0L);
+    return build.map(running -> scratchBytes(running.cut())).orElse(0L);
   }
 
   /**
-   * Begins to rebuild the graph of all present vectors, if {@link #canBegin}. No {@link
+   * Begins to rebuild the graph of the first vectors, if {@link #canBegin}. No {@link
    * VectorIndex#link} or {@link VectorIndex#reviewNext} may run until {@link #step} has returned
    * false. Vectors that turn out not to suit a build are left to inserts.
+   *
+   * @param count all vectors, or a number that {@link #mayStopAt} allows
    */
-  public void begin() {
+  public void begin(int count) {
     assert build.isEmpty() : "a build is running";
-    IndexParts parts = index.parts();
+    IndexParts parts = index.parts(count);
     var owner = new Owner(parts.size());
     build = Optional.of(new BulkBuild(index.config(), parts, index.linkedCount(), upkeep, owner));
+  }
+
+  /** Whether a build may leave out the vectors from an ordinal on, because none is linked. */
+  public boolean mayStopAt(int ordinal) {
+    return !index.hasLinkedFrom(ordinal);
   }
 
   /** Does a step of the build, on any number of threads; false if none is running. */

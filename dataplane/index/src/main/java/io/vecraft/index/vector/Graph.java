@@ -414,6 +414,16 @@ final class Graph implements AutoCloseable {
     return files;
   }
 
+  /** Stores the graph of the last {@link #checkpoint} again, with further vectors that wait. */
+  List<StoredFile> repeatCheckpoint(Path directory, long generation, int count, int storedUpperRows)
+      throws IOException {
+    List<StoredFile> files = new ArrayList<>(states.pad(directory, generation, count));
+    files.addAll(upper.pad(directory, generation, storedUpperRows));
+    files.addAll(base.pad(directory, generation, count));
+    files.addAll(upperStart.write(directory, generation, count, ChunkEditor.NONE));
+    return files;
+  }
+
   private static boolean onlyLinked(MemorySegment rows, long firstRow, long count) {
     boolean edited = false;
     for (long i = 0; i < count; i++) {

@@ -344,12 +344,17 @@ final class GraphAccess implements AutoCloseable {
     return withoutCodes.get() == 0 ? stored.map(s -> s.due(size)).orElse(0) : 0;
   }
 
-  /** The files of codes for a checkpoint of {@code count} vectors; one call at a time. */
-  List<StoredFile> checkpoint(Path directory, long generation, int count) throws IOException {
+  /**
+   * The files of codes for a checkpoint of {@code count} vectors; one call at a time.
+   *
+   * @param isGrowing whether new files would soon be outdated
+   */
+  List<StoredFile> checkpoint(Path directory, long generation, int count, boolean isGrowing)
+      throws IOException {
     if (stored.isEmpty()) {
       return List.of();
     }
-    return withoutCodes.get() == 0
+    return withoutCodes.get() == 0 && !isGrowing
         ? stored.get().write(directory, generation, count)
         : stored.get().existing(directory, count);
   }

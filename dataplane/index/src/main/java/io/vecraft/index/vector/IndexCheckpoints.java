@@ -13,8 +13,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
-/** Writes the files of a {@link VectorIndex} while it is in use, and knows what they lack. */
+/**
+ * Writes the files of a {@link VectorIndex} while it is in use, and knows what they lack.
+ *
+ * <p>An insert changes lists all over the graph, so each checkpoint of an import would write all
+ * links again. It repeats the stored graph instead, until the graph has grown by a quarter. After a
+ * crash, the later vectors are linked again.
+ */
 final class IndexCheckpoints {
+  private static final int GROWTH_PARTS = 4;
+
   private final FloatEncoding exact;
   private final Graph graph;
   private final Copies copies;
@@ -32,6 +40,11 @@ final class IndexCheckpoints {
   // What the last checkpoint has. Guarded by this.
   private VectorIndexConfig storedConfig;
   private Upkeep.State storedUpkeep;
+
+  /** The last checkpoint, if it was completed and written by this object. Guarded by this. */
+  private Optional<Written> last = Optional.empty();
+
+  private record Written(Path directory, IndexHeader header) {}
 
   IndexCheckpoints(
       FloatEncoding exact,
@@ -78,11 +91,11 @@ final class IndexCheckpoints {
   }
 
   /** As {@link VectorIndex#checkpoint}. */
-  synchronized List<StoredFile> write(Path directory, long generation, int count)
+  synchronized List<StoredFile> write(Path directory, long generation, int count, boolean isGrowing)
       throws IOException {
     Runnable end = announce();
     try {
-      return writeFiles(directory, generation, count);
+      return writeFiles(directory, generation, count, isGrowing);
     } finally {
       end.run();
     }
@@ -101,22 +114,35 @@ final class IndexCheckpoints {
     return () -> present.stream().noneMatch(announced::contains);
   }
 
-  private List<StoredFile> writeFiles(Path directory, long generation, int count)
+  private List<StoredFile> writeFiles(Path directory, long generation, int count, boolean isGrowing)
       throws IOException {
+    Optional<Written> before = last;
+    last = Optional.empty();
     int linkedBefore = linked.getAsInt();
     long linksBefore = upkeep.linksEnded();
     Upkeep.State kept = upkeep.state();
     // Before the graph: a code is dropped only after its link, so no stored link lacks one.
-    StoredCodes codes = checkpointCodes(directory, generation, count);
+    StoredCodes codes = checkpointCodes(directory, generation, count, isGrowing);
     List<StoredFile> files = new ArrayList<>(codes.files());
-    int entry = graph.entryBelow(count);
+    Optional<IndexHeader> repeated =
+        before
+            .filter(written -> isGrowing && written.directory().equals(directory))
+            .map(Written::header)
+            .filter(header -> header.count() <= count && header.config().equals(codes.config()))
+            .filter(_ -> linkedBefore - storedLinked < storedLinked / GROWTH_PARTS);
+    int entry = repeated.map(IndexHeader::entry).orElseGet(() -> graph.entryBelow(count));
     int upperRows = graph.upperRows(count);
-    files.addAll(graph.checkpoint(directory, generation, count, upperRows));
+    files.addAll(
+        repeated.isPresent()
+            ? graph.repeatCheckpoint(directory, generation, count, upperRows)
+            : graph.checkpoint(directory, generation, count, upperRows));
     // After the states of the graph: they say how its numbers are meant.
     CopiesKnown known = copies.known();
     files.addAll(copies.checkpoint(directory, generation, count));
     files.addAll(exact.checkpoint(directory, generation, count));
-    if (IntStream.range(count, size.getAsInt()).anyMatch(graph::isTaken)
+    if (repeated.isPresent()) {
+      kept = repeated.get().upkeep();
+    } else if (IntStream.range(count, size.getAsInt()).anyMatch(graph::isTaken)
         || upkeep.hasLinkedSince(linksBefore)) {
       kept = kept.whileLinking();
     }
@@ -131,7 +157,8 @@ final class IndexCheckpoints {
             changes.wasQuantized(),
             kept);
     files.addAll(header.write(directory, generation));
-    storedLinked = linkedBefore;
+    last = Optional.of(new Written(directory, header));
+    storedLinked = repeated.isPresent() ? storedLinked : linkedBefore;
     storedConfig = codes.config();
     storedUpkeep = kept;
     return files;
@@ -141,12 +168,13 @@ final class IndexCheckpoints {
   private record StoredCodes(
       VectorIndexConfig config, Optional<IndexHeader.Mean> mean, List<StoredFile> files) {}
 
-  private StoredCodes checkpointCodes(Path directory, long generation, int count)
+  private StoredCodes checkpointCodes(Path directory, long generation, int count, boolean isGrowing)
       throws IOException {
     Scratch scratch = changes.borrow();
     try {
       GraphAccess access = scratch.access;
-      List<StoredFile> files = new ArrayList<>(access.checkpoint(directory, generation, count));
+      List<StoredFile> files =
+          new ArrayList<>(access.checkpoint(directory, generation, count, isGrowing));
       Optional<IndexHeader.Mean> mean =
           access.encoding() instanceof CodeEncoding codes
               ? codes.mean().map(IndexHeader.Mean::new)

@@ -305,7 +305,17 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   }
 
   IndexParts parts() {
-    return new IndexParts(graph, exact, copies, size);
+    return parts(size);
+  }
+
+  IndexParts parts(int count) {
+    return new IndexParts(graph, exact, copies, count);
+  }
+
+  /** Whether a vector from an ordinal on is in the graph. */
+  boolean hasLinkedFrom(int ordinal) {
+    int end = size;
+    return graph.nextLinked(ordinal, end) < end;
   }
 
   private boolean pass(OrdinalFilter which, ObjIntConsumer<Scratch> step, BooleanSupplier stop) {
@@ -700,8 +710,19 @@ public final class VectorIndex implements Releasable, AutoCloseable {
    */
   public List<StoredFile> checkpoint(Path directory, long generation, int count)
       throws IOException {
+    return checkpoint(directory, generation, count, false);
+  }
+
+  /**
+   * Stores the vectors like the other method, but perhaps not all links.
+   *
+   * @param isGrowing whether an import is running. The codes of neighbours are then not written,
+   *     and the links only once the graph has grown by a quarter
+   */
+  public List<StoredFile> checkpoint(Path directory, long generation, int count, boolean isGrowing)
+      throws IOException {
     Objects.checkFromToIndex(0, count, size);
-    return checkpoints.write(directory, generation, count);
+    return checkpoints.write(directory, generation, count, isGrowing);
   }
 
   /**

@@ -186,7 +186,7 @@ class BulkBuildTest {
     try (VectorIndex index = VectorIndex.create(config)) {
       Linking.INSERTS.add(index, Arrays.copyOf(vectors, 400));
       Arrays.stream(vectors).skip(400).forEach(index::append);
-      index.builds().begin();
+      index.builds().begin(index.size());
       var left = new ArrayList<Integer>();
       for (int step = 1; index.builds().step(); step++) {
         left.add(index.builds().leftToLink());
@@ -210,13 +210,49 @@ class BulkBuildTest {
   }
 
   @Test
+  void insertsContinueABuildOfTheFirstVectors() {
+    float[][] vectors = draw(Data.EQUAL, 1_200);
+    try (VectorIndex index = appended(config(Metric.L2, Quantization.LVQ8, Layout.FAST), vectors)) {
+      index.builds().begin(800);
+      Linking.finish(index);
+      assertThat(index.linkedCount()).isEqualTo(800);
+      assertThat(index.builds().mayStopAt(799)).isFalse();
+      Arrays.stream(index.unlinked().toArray()).forEach(index::link);
+      assertThat(lost(index, 3)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Layout.class)
+  void aGrowingGraphIsStoredAfterAQuarterAndEachCheckpointCanBeContinued(Layout layout)
+      throws IOException {
+    float[][] vectors = draw(Data.EQUAL, 1_200);
+    VectorIndexConfig config = config(Metric.L2, Quantization.NONE, layout);
+    var storedLinks = new ArrayList<Integer>();
+    try (VectorIndex index = VectorIndex.create(config)) {
+      Linking.BULK.add(index, Arrays.copyOf(vectors, 700));
+      for (int size = 800; size <= 1_300; size += 100) {
+        Arrays.stream(vectors).limit(size).skip(index.size()).forEach(index::add);
+        boolean isGrowing = size <= vectors.length;
+        var files = index.checkpoint(directory, size, index.size(), isGrowing);
+        try (VectorIndex opened = VectorIndex.open(config, directory, files)) {
+          storedLinks.add(opened.linkedCount());
+          Arrays.stream(opened.unlinked().toArray()).forEach(opened::link);
+          assertThat(lost(opened, 7)).isEmpty();
+        }
+      }
+    }
+    assertThat(storedLinks).containsExactly(800, 800, 1_000, 1_000, 1_000, 1_200);
+  }
+
+  @Test
   void oldNodesKeepTheirListsWhileAnEarlierCheckpointIsWritten() {
     float[][] vectors = draw(Data.UNIT, 600);
     try (VectorIndex index =
         VectorIndex.create(config(Metric.L2, Quantization.NONE, Layout.COMPACT))) {
       Linking.INSERTS.add(index, Arrays.copyOf(vectors, 200));
       Arrays.stream(vectors).skip(200).forEach(index::append);
-      index.builds().begin();
+      index.builds().begin(index.size());
       WritePacing.run(
           _ -> IntStream.range(0, 10).forEach(_ -> index.builds().step()),
           () -> {
@@ -238,7 +274,7 @@ class BulkBuildTest {
     try (VectorIndex index =
             appended(config(Metric.COSINE, Quantization.NONE, Layout.FAST), vectors);
         var threads = Executors.newFixedThreadPool(3)) {
-      index.builds().begin();
+      index.builds().begin(index.size());
       var builders =
           IntStream.range(0, 3)
               .mapToObj(_ -> CompletableFuture.runAsync(() -> Linking.finish(index), threads))
@@ -269,7 +305,7 @@ class BulkBuildTest {
     }
     try (VectorIndex index = appended(config(metric, Quantization.NONE, Layout.COMPACT), vectors)) {
       assertThat(index.builds().canBegin()).isTrue();
-      index.builds().begin();
+      index.builds().begin(index.size());
       while (index.builds().step()) {
         // Clients stop waiting if the count does not soon fall below its lowest value.
         assertThat(index.builds().leftToLink()).isGreaterThan(vectors.length * 9 / 10);
@@ -299,7 +335,7 @@ class BulkBuildTest {
   void aCloseEndsTheBuildAndFreesItsMemory() {
     VectorIndex index =
         appended(config(Metric.L2, Quantization.NONE, Layout.FAST), draw(Data.UNIT, 100));
-    index.builds().begin();
+    index.builds().begin(index.size());
     IntStream.range(0, 8).forEach(_ -> index.builds().step());
     assertThat(index.builds().bytesInUse()).isGreaterThan(100L * Reservoirs.ROW_BYTES);
     index.close();

@@ -30,7 +30,7 @@ enum Linking {
   /** Returns whether a build has linked all vectors. */
   static boolean build(VectorIndex index) {
     if (index.builds().canBegin()) {
-      index.builds().begin();
+      index.builds().begin(index.size());
     }
     finish(index);
     return index.linkedCount() == index.size();

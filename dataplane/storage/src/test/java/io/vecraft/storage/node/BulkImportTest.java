@@ -244,12 +244,32 @@ class BulkImportTest {
 
   @Test
   void withTooLittleMemoryANodeInserts() {
-    memory = 1 << 20;
+    memory = 1 << 17;
     ShardReplica replica = replica(imported("docs"));
     turn(replica);
     assertThat(replica.isGraphPostponed()).isFalse();
     assertThat(replica.isGraphOverloaded()).isTrue();
     assertThat(replica.stats().vectorsIndexed()).isPositive();
+  }
+
+  @Test
+  void whatFitsIsBuiltAndTheRestIsInserted() {
+    ShardReplica replica = replica(imported("docs"));
+    memory = index(replica).builds().bytesNeeded(COUNT) * 3 / 4;
+    awaitBuild(replica);
+    while (index(replica).builds().isRunning()) {
+      turn(replica);
+    }
+    assertThat(index(replica).linkedCount()).isBetween(COUNT * 2 / 3, COUNT * 3 / 4);
+    finish(replica);
+    assertThat(records.recall(replica, 50)).isGreaterThan(0.99);
+  }
+
+  @Test
+  void theLinksOfAnImportAreStoredSoonAfterItsEnd() {
+    ShardReplica replica = replica(imported("docs"));
+    node.begin();
+    await().atMost(Duration.ofMinutes(1)).until(() -> index(replica).storedLinkedCount() == COUNT);
   }
 
   @Test

@@ -387,6 +387,44 @@ class BudgetsTest {
     server.ok("DELETE", "imported", "");
   }
 
+  /** Writing the links with each of these checkpoints would take several times as much. */
+  @Test
+  void anImportWritesEachByteAboutOnce() throws IOException {
+    server.ok("PUT", "written", "{'dimension':4,'index':{'ef_construction':16}}");
+    IntStream.range(0, 4).forEach(part -> importPart(part * 10_000, 10_000));
+    awaitGraphs();
+    server.checkpoint();
+    Path file = directory.resolve("writes.jfr");
+    int added = 12_000;
+    try (var recording = new Recording()) {
+      recording.enable("jdk.FileWrite").withoutStackTrace().withoutThreshold();
+      recording.start();
+      for (int first = 40_000; first < 40_000 + added; first += 2_000) {
+        importPart(first, 2_000);
+        awaitGraphs();
+        server.checkpoint();
+      }
+      recording.dump(file);
+    }
+    long bytes =
+        RecordingFile.readAllEvents(file).stream()
+            .filter(write -> String.valueOf(write.getString("path")).startsWith(directory + "/"))
+            .mapToLong(write -> write.getLong("bytesWritten"))
+            .sum();
+    System.out.printf("cost: %d bytes written for a vector%n", bytes / added);
+    assertThat(bytes / added).isBetween(100L, 2_000L);
+    server.ok("DELETE", "written", "");
+  }
+
+  private static void importPart(int first, int count) {
+    server.upsert(
+        "written",
+        IntStream.range(first, first + count)
+            .mapToObj(i ->
+                "{'id':'r%d','vector':%s}".formatted(i, RANDOM.ints(4, 1, 999).boxed().toList()))
+            .collect(Collectors.joining(",")));
+  }
+
   /** Each search is the first to choose passages of its document. */
   @ParameterizedTest
   @ValueSource(

@@ -14,6 +14,7 @@ import io.vecraft.program.cli.CommandLines;
 import io.vecraft.program.model.TinyModel;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
+import io.vecraft.storage.node.StorageNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,6 +75,10 @@ final class PassageServer implements AutoCloseable {
 
   boolean isIdle() {
     return server.isIdle();
+  }
+
+  void checkpoint() {
+    server.nodes().forEach(StorageNode::checkpoint);
   }
 
   int port() {

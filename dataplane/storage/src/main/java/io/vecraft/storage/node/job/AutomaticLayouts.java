@@ -55,6 +55,7 @@ public final class AutomaticLayouts {
 
   // Guarded by this.
   private final StepPause pause = new StepPause();
+  private final SteadyBudget steadyBudget = new SteadyBudget();
   private Map<Graph, Double> searches = Map.of();
   private MemoryBudget budget = new MemoryBudget(-1, 0);
   private OptionalLong importedNanos = OptionalLong.empty();
@@ -103,8 +104,10 @@ public final class AutomaticLayouts {
     long needed;
     long releasable;
     long scratch;
+    long toBuild;
     boolean encoding;
     boolean importing;
+    boolean streaming;
 
     private final List<Lease> leases = new ArrayList<>();
 
@@ -136,10 +139,13 @@ public final class AutomaticLayouts {
       ToLongFunction<VectorIndexConfig> memory = state.bytesOf(vectors);
       needed += memory.applyAsLong(present);
       scratch += vectors.index().map(index -> index.builds().bytesInUse()).orElse(0L);
+      toBuild = Math.max(toBuild, vectors.bytesToBuild());
       encoding |= vectors.index().map(VectorIndex::unencoded).orElse(0) > 0;
-      // Before its first build, a step costs a graph little: the build writes the codes.
       importing |=
-          vectors.unlinked() > config.unlinkedMax() && vectors.linked() > vectors.unlinked();
+          vectors.unlinked() > config.unlinkedWhileSearched()
+              && vectors.linked() > vectors.unlinked();
+      // Once the stream has ended, a step costs this graph little: its build writes the codes.
+      streaming |= !vectors.wantsGraphNow() && vectors.size() > 0;
       if (vectors.isAutomatic()) {
         List<VectorIndexConfig> steps = LayoutSteps.of(present, size);
         if (!steps.equals(List.of(present))) {
@@ -196,14 +202,16 @@ public final class AutomaticLayouts {
       importedNanos = OptionalLong.of(nowNanos);
     }
     // The rest of an import would undo a step up, whose codes are written for nothing.
-    boolean imports = importedNanos.stream().anyMatch(last -> nowNanos - last < IMPORT_NANOS);
+    boolean imports =
+        look.streaming || importedNanos.stream().anyMatch(last -> nowNanos - last < IMPORT_NANOS);
     // Codes that are still to be written are not measured yet, so the budget seems larger.
     boolean mayStepUp = pause.allowsStepUp(nowNanos) && !look.encoding && !imports;
     int[] steps =
         LayoutPlan.of(
             look.choices.stream().map(choice -> planned(choice, mayStepUp)).toList(),
             look.needed - look.choices.stream().mapToLong(Choice::bytes).sum(),
-            budget.available());
+            steadyBudget.of(budget, MemoryBudget.byFormula(config.resources().get()), nowNanos),
+            look.toBuild);
     for (int i = 0; i < steps.length; i++) {
       Choice choice = look.choices.get(i);
       if (choice.position() == choice.steps().size() - 1

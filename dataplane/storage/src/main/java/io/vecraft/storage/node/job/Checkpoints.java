@@ -9,6 +9,7 @@ import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.node.supervisor.Job;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -89,8 +90,10 @@ public final class Checkpoints {
       long bytesMax = node.config().checkpointBytes();
       if (requested.remove(replica.shard())
           || replica
-              .measure(
-                  state -> replica.files().behind(state) > bytesMax || releasesMemory.test(state))
+              .measure(state ->
+                  replica.files().behind(state) > bytesMax
+                      || releasesMemory.test(state)
+                      || state.graphs().stream().anyMatch(ShardVectors::awaitsCheckpoint))
               .orElse(false)) {
         write(replica.shard());
       }

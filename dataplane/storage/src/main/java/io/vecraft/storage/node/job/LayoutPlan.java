@@ -14,10 +14,15 @@ import java.util.stream.IntStream;
  *   <li>If none had to, those with the most searches for each byte that they would take step up, as
  *       long as the result stays under 50%.
  * </ol>
+ *
+ * <p>Both limits are lower where a bulk build would not fit beside the replicas.
  */
 final class LayoutPlan {
   private static final double DOWN_ABOVE = 0.7;
   private static final double UP_BELOW = 0.5;
+
+  /** A step down frees its memory only with the next checkpoint, and the build grows meanwhile. */
+  private static final double BUILD_MARGIN = 1.2;
 
   /**
    * A replica whose layout can be chosen.
@@ -43,13 +48,15 @@ final class LayoutPlan {
    * The steps that the replicas are to be in, in their order.
    *
    * @param fixedBytes what the node needs in any case
+   * @param buildBytes the scratch memory of the largest build that is running or still to come
    */
-  static int[] of(List<Replica> replicas, long fixedBytes, long budget) {
+  static int[] of(List<Replica> replicas, long fixedBytes, long budget, long buildBytes) {
     var plan = new LayoutPlan(replicas, fixedBytes);
-    if (plan.total > DOWN_ABOVE * budget) {
-      plan.stepDown(DOWN_ABOVE * budget);
+    double usable = Math.min(budget, (budget - BUILD_MARGIN * buildBytes) / DOWN_ABOVE);
+    if (plan.total > DOWN_ABOVE * usable) {
+      plan.stepDown(DOWN_ABOVE * usable);
     } else {
-      plan.stepUp(UP_BELOW * budget);
+      plan.stepUp(UP_BELOW * usable);
     }
     return plan.steps;
   }

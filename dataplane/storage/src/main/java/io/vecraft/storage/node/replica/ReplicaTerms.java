@@ -31,6 +31,20 @@ final class ReplicaTerms extends NodeTerms {
             .orElseGet(() -> registry.serving(replica.shard()).isPresent());
   }
 
+  @Override
+  public boolean isDuringSplit() {
+    return registry.catalog().collection(replica.shard().collectionId()).stream()
+        .filter(ShardSplits::hasChildren)
+        .flatMap(collection -> collection.getPlacementsList().stream())
+        .anyMatch(this::takesPartHere);
+  }
+
+  /** A retired parent keeps its memory for some seconds. */
+  private boolean takesPartHere(ShardPlacement shard) {
+    return (shard.getChildrenCount() > 0 || ShardSplits.isBuilding(shard))
+        && registry.find(new ShardId(replica.shard().collectionId(), shard.getShard())).isPresent();
+  }
+
   private boolean parentAwaitsEndOfImport(ShardPlacement child) {
     return registry
         .serving(new ShardId(replica.shard().collectionId(), child.getOrigin().getParent()))

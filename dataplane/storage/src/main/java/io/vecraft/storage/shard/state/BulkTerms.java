@@ -13,6 +13,14 @@ public interface BulkTerms {
     return false;
   }
 
+  /**
+   * Whether the node takes part in a split of the collection. Its memory is then short only for a
+   * while, and this graph may soon be replaced.
+   */
+  default boolean isDuringSplit() {
+    return false;
+  }
+
   /** Calls {@link GraphLinker#beginBuild} unless another graph has the turn; returns if it has. */
   boolean takeTurn(GraphLinker linker);
 

@@ -19,7 +19,11 @@ public final class GraphLinker {
 
   private static final Duration STALL = Duration.ofSeconds(30);
 
+  /** A build that does not fit leaves out one of so many parts, again and again. */
+  private static final int SMALLER_PARTS = 16;
+
   private final VectorIndex index;
+  private final Growth growth;
   private final Postponement postponement;
 
   /** All vectors below are linked, or are being inserted. */
@@ -37,11 +41,15 @@ public final class GraphLinker {
   /** Whether the last choice found the memory and the other conditions for more waiting vectors. */
   private volatile boolean couldWait;
 
+  /** The vectors of the build that is due. Guarded by this. */
+  private int toBuild;
+
   private volatile long steppedNanos;
 
   GraphLinker(VectorIndex index) {
     this.index = index;
     this.postponement = new Postponement(index.size(), System.nanoTime());
+    this.growth = new Growth(index.size(), System.nanoTime());
   }
 
   private int unlinked() {
@@ -50,9 +58,24 @@ public final class GraphLinker {
 
   /** Whether a build of so many waiting vectors pays, suits them and fits. */
   boolean wouldBuild(BulkTerms terms) {
-    return terms.pays(unlinked(), index.linkedCount())
-        && index.builds().canBegin()
-        && terms.hasRoom(index.builds().bytesNeeded());
+    return countToBuild(terms) > 0;
+  }
+
+  /** The most vectors whose build pays and fits, or 0. Inserts link the others. */
+  private int countToBuild(BulkTerms terms) {
+    int linked = index.linkedCount();
+    int size = index.size();
+    if (!terms.pays(size - linked, linked) || !index.builds().canBegin()) {
+      return 0;
+    }
+    for (int count = size;
+        count > linked && terms.pays(count - linked, linked);
+        count -= Math.ceilDiv(count, SMALLER_PARTS)) {
+      if (terms.hasRoom(index.builds().bytesNeeded(count))) {
+        return count == size || index.builds().mayStopAt(count) ? count : 0;
+      }
+    }
+    return 0;
   }
 
   /** Chooses between inserts, a build and waiting for one, for the steps that follow. */
@@ -60,13 +83,18 @@ public final class GraphLinker {
     long now = System.nanoTime();
     int waiting = unlinked();
     postponement.observe(index.size(), waiting, terms.backlogMax() / 2, now);
-    // The vectors and the build both grow until the next look, so half of the room has to be spare.
+    growth.observe(index.size(), waiting, terms.backlogMax(), now);
+    boolean isBehind = waiting > terms.backlogMax();
+    boolean isDuringSplit = isBehind && terms.isDuringSplit();
+    // Room for half is enough: a split or a smaller layout often comes before the build, and
+    // otherwise that half costs no more to build later than now.
+    long half = index.builds().bytesNeeded(index.size()) / 2;
     couldWait =
-        waiting > terms.backlogMax()
+        isBehind
             && terms.mayPostpone()
             && index.builds().canBegin()
-            && terms.hasRoom(2 * index.builds().bytesNeeded() - index.builds().bytesInUse());
-    boolean postpones = postponement.decide(couldWait, index.isSearched(), now);
+            && (isDuringSplit || terms.hasRoom(half - index.builds().bytesInUse()));
+    boolean postpones = postponement.decide(couldWait, index.isSearched(), isDuringSplit, now);
     if (postpones && isBuilding() && !isDeferring) {
       // The stream had only stalled, and its further vectors would need the whole build again.
       isDeferring = index.builds().defer();
@@ -75,7 +103,8 @@ public final class GraphLinker {
       }
     }
     isDeferring &= isBuilding();
-    boolean lacksTurn = !postpones && !isBuilding() && wouldBuild(terms) && !terms.takeTurn(this);
+    toBuild = postpones || isBuilding() ? 0 : countToBuild(terms);
+    boolean lacksTurn = toBuild > 0 && !terms.takeTurn(this);
     awaitsTurn = lacksTurn && !index.isSearched() && !postponement.isBanned(now);
     if (isWaiting()) {
       terms.noteWaiting();
@@ -83,11 +112,12 @@ public final class GraphLinker {
   }
 
   /** For {@link BulkTerms#takeTurn}. */
-  public void beginBuild() {
+  public synchronized void beginBuild() {
     inserts.writeLock().lock();
     try {
       steppedNanos = System.nanoTime();
-      index.builds().begin();
+      // An insert may have passed the planned end since the choice.
+      index.builds().begin(index.builds().mayStopAt(toBuild) ? toBuild : index.size());
     } finally {
       inserts.writeLock().unlock();
     }
@@ -114,6 +144,28 @@ public final class GraphLinker {
   /** Whether most vectors wait for the end of a stream, so that a search scans most of them. */
   boolean awaitsEndOfStream() {
     return postponement.isOn() && unlinked() >= index.linkedCount();
+  }
+
+  /** The scratch memory of the build that is running or still to come. */
+  long bytesToBuild() {
+    return isPostponed() ? index.builds().scratchBytes(index.size()) : 0;
+  }
+
+  /** Whether an import has ended, and no checkpoint has begun since its graph was complete. */
+  boolean awaitsCheckpoint() {
+    return growth.hasEnded(System.nanoTime()) && isComplete();
+  }
+
+  /** Notes that a checkpoint begins, and returns whether an import is adding to the graph. */
+  boolean beginCheckpoint() {
+    if (awaitsCheckpoint()) {
+      growth.forget();
+    }
+    return growth.isRunning(System.nanoTime());
+  }
+
+  private boolean isComplete() {
+    return unlinked() == 0 && !isBuilding() && index.unencoded() == 0 && index.unreviewed() == 0;
   }
 
   /** The vectors for which imports may have to slow down. */

@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <ul>
  *   <li>It begins to postpone while vectors stream in and no client searches.
- *   <li>It ends when the stream pauses, or slows down to a rate that inserts follow.
+ *   <li>It ends when the stream pauses, or slows down to a rate that inserts follow. During a split
+ *       the pause must be longer, because the children would not use the graph.
  *   <li>If searches scan the waiting vectors for more than a tenth of the time, it ends too, and
  *       does not begin again for ten minutes.
  * </ul>
@@ -23,6 +24,9 @@ final class Postponement {
 
   private static final long PAUSE_NANOS_PER_VECTOR = 2_000;
   private static final long PAUSE_NANOS_MAX = 10 * SECOND;
+
+  /** With the longest pause, this is less than the minute that an import waits for progress. */
+  private static final long SPLIT_NANOS = 45 * SECOND;
 
   /** Scans may take one of so many parts of the time, and a second more, as a few probes do. */
   private static final int SCAN_PARTS = 10;
@@ -67,8 +71,10 @@ final class Postponement {
    *
    * @param isPossible whether the graph is behind, and could be built after more vectors
    */
-  synchronized boolean decide(boolean isPossible, boolean isSearched, long now) {
-    isOn = isPossible && now - streamsUntil < 0 && !isBanned(now) && (isOn || !isSearched);
+  synchronized boolean decide(
+      boolean isPossible, boolean isSearched, boolean isDuringSplit, long now) {
+    long patience = isDuringSplit ? SPLIT_NANOS : 0;
+    isOn = isPossible && now - streamsUntil < patience && !isBanned(now) && (isOn || !isSearched);
     return isOn;
   }
 

@@ -425,8 +425,19 @@ public final class ShardVectors implements AutoCloseable {
     return linker.filter(GraphLinker::isPostponed).isPresent();
   }
 
+  /** The scratch memory of the bulk build that is running or still to come. */
+  public long bytesToBuild() {
+    return linker.map(GraphLinker::bytesToBuild).orElse(0L);
+  }
+
+  /** Whether an import has ended, so that a crash would lose many links. */
+  public boolean awaitsCheckpoint() {
+    return linker.filter(GraphLinker::awaitsCheckpoint).isPresent()
+        && index.orElseThrow().unstoredNodes() > 0;
+  }
+
   /** Whether it has a graph, or is to get one without waiting for the end of an import. */
-  boolean wantsGraphNow() {
+  public boolean wantsGraphNow() {
     return linker.filter(present -> !present.awaitsEndOfStream()).isPresent();
   }
 
@@ -466,7 +477,11 @@ public final class ShardVectors implements AutoCloseable {
   }
 
   List<StoredFile> writeIndex(Path directory, long generation, int count) throws IOException {
-    return count == 0 ? List.of() : index.orElseThrow().checkpoint(directory, generation, count);
+    if (count == 0) {
+      return List.of();
+    }
+    boolean isGrowing = linker.orElseThrow().beginCheckpoint();
+    return index.orElseThrow().checkpoint(directory, generation, count, isGrowing);
   }
 
   /** Stores the newest rows of the first {@code count} vectors as of {@code rowCount} rows. */

@@ -16,12 +16,14 @@ class LayoutPlanTest {
   private static final long BUDGET = 1_000;
   private static final long GIB = 1L << 30;
 
+  private long nanos;
+
   private static Replica replica(int step, double searches, Long... bytes) {
     return new Replica(List.of(bytes), step, 0, searches);
   }
 
   private static int[] plan(long fixedBytes, Replica... replicas) {
-    return LayoutPlan.of(List.of(replicas), fixedBytes, BUDGET);
+    return LayoutPlan.of(List.of(replicas), fixedBytes, BUDGET, 0);
   }
 
   @Test
@@ -30,6 +32,35 @@ class LayoutPlanTest {
     assertThat(plan(301, replica(0, 0, 400L, 80L))).containsExactly(1);
     assertThat(plan(100, replica(1, 0, 400L, 80L))).containsExactly(1);
     assertThat(plan(99, replica(1, 0, 400L, 80L))).containsExactly(0);
+  }
+
+  @Test
+  void aReplicaMakesRoomForABuildAndDoesNotTakeItBack() {
+    assertThat(LayoutPlan.of(List.of(replica(0, 0, 600L, 80L)), 0, BUDGET, 300)).containsExactly(0);
+    assertThat(LayoutPlan.of(List.of(replica(0, 0, 600L, 80L)), 0, BUDGET, 400)).containsExactly(1);
+    assertThat(LayoutPlan.of(List.of(replica(1, 0, 450L, 80L)), 0, BUDGET, 400)).containsExactly(1);
+  }
+
+  /** Returns the budgets of some seconds in which the replicas have a steady need. */
+  private List<Long> seconds(SteadyBudget steady, int count, long needed, long available) {
+    var present = new MemoryBudget(needed, available);
+    return IntStream.range(0, count)
+        .mapToObj(_ -> steady.of(present, BUDGET, nanos += 1_000_000_000))
+        .toList();
+  }
+
+  @Test
+  void theBudgetFollowsOtherProgramsOnlyAfterAMinuteOrWhenWritesWouldBeRefused() {
+    var steady = new SteadyBudget();
+    assertThat(seconds(steady, 5, 500, 900)).containsOnly(900L);
+    for (int round = 0; round < 3; round++) {
+      assertThat(seconds(steady, 50, 500, 600)).containsOnly(900L);
+      assertThat(seconds(steady, 50, 500, 1_000)).containsOnly(900L);
+    }
+    seconds(steady, 30, 500, 700);
+    assertThat(seconds(steady, 40, 500, 600)).containsOnly(900L, 700L).endsWith(700L);
+    assertThat(seconds(steady, 1, 500, 550)).containsOnly(550L);
+    assertThat(seconds(steady, 70, 500, 1_000)).startsWith(550L).endsWith(1_000L);
   }
 
   @Test
@@ -81,7 +112,7 @@ class LayoutPlanTest {
   }
 
   private static List<Replica> applied(List<Replica> replicas) {
-    int[] steps = LayoutPlan.of(replicas, 0, BUDGET);
+    int[] steps = LayoutPlan.of(replicas, 0, BUDGET, 0);
     return IntStream.range(0, steps.length)
         .mapToObj(
             i -> new Replica(replicas.get(i).bytes(), steps[i], 0, replicas.get(i).searches()))

@@ -14,6 +14,7 @@ class PostponementTest {
 
   private final Postponement postponement = new Postponement(0, now);
   private int size;
+  private boolean isDuringSplit;
 
   /** Lets vectors arrive at a rate, and returns whether the graph postponed at the end. */
   private boolean stream(int perSecond, int tenths, boolean isSearched) {
@@ -21,7 +22,7 @@ class PostponementTest {
       now += TimeUnit.MILLISECONDS.toNanos(100);
       size += perSecond / 10;
       postponement.observe(size, size, RATE, now);
-      postponement.decide(true, isSearched, now);
+      postponement.decide(true, isSearched, isDuringSplit, now);
     }
     return postponement.isOn();
   }
@@ -37,6 +38,14 @@ class PostponementTest {
     assertThat(stream(FAST, 500, false)).isTrue();
     assertThat(stream(0, 15, false)).isTrue();
     assertThat(stream(0, 10, false)).isFalse();
+  }
+
+  @Test
+  void aSplitLengthensThePauseButNotToAMinute() {
+    assertThat(stream(FAST, 3_000, false)).isTrue();
+    isDuringSplit = true;
+    assertThat(stream(0, 400, false)).isTrue();
+    assertThat(stream(0, 170, false)).isFalse();
   }
 
   @Test
