@@ -121,7 +121,7 @@ class ClusterDiskUseTest {
   private static void checkNodes(LocalCluster cluster) {
     Path data = cluster.directory().resolve("data");
     for (LocalProcess journal : SmallCluster.processes(cluster, "journal")) {
-      // docs/operations/cluster.md, "The journal's disk".
+      // docs/operations/journal-disk.md, "Disk size".
       for (File folder : data.resolve(journal.name()).toFile().listFiles(File::isDirectory)) {
         boolean consensus = folder.getName().equals("raft");
         assertWithin(folder.toPath(), consensus ? JOURNAL_BYTES / 4 : KEEP_BYTES + SEGMENT_BYTES);

@@ -35,7 +35,7 @@ public final class RestPage {
           Map.entry("CollectionName", "[name](collections.md)"),
           Map.entry("Schema", "[schema](collections.md#schema)"),
           Map.entry("Embedding", "[embedding](collections.md#embedding)"),
-          Map.entry("Pool", "[pool](../operations/cluster.md#where-shards-are)"),
+          Map.entry("Pool", "[pool](../operations/cluster-growth.md#where-shards-are)"),
           Map.entry("StampOrTime", "[timestamp or time](../concepts/consistency.md#the-past)"),
           Map.entry("Stamp", "timestamp, as text"));
 
