@@ -17,27 +17,7 @@ import java.util.List;
  * process meets one that its program does not know. SYSTEM is raised first, and every process reads
  * it, so its level is that of the database.
  *
- * <table>
- *   <caption>Levels</caption>
- *   <tr><td>1</td><td>records with one vector, metadata and text; transactions; collections; keys;
- *       replicas on storage nodes; nodes that leave; the journal's own nodes; more partitions, and nodes
- *       of their own</td></tr>
- *   <tr><td>2</td><td>definitions with the layout {@code auto}</td></tr>
- *   <tr><td>3</td><td>text fields, named vectors, expiry, aliases; collections without a dimension or
- *       with any name; larger metadata</td></tr>
- *   <tr><td>4</td><td>roles, identities, keys with restrictions; tenants; the audit log</td></tr>
- *   <tr><td>5</td><td>patches that replace, remove or have a path; indexes, annotations, zero vectors,
- *       the metric {@code l1}; dropped vectors</td></tr>
- *   <tr><td>6</td><td>shards that are split</td></tr>
- *   <tr><td>7</td><td>text fields of a later revision of the analysis; more forms of times</td></tr>
- *   <tr><td>8</td><td>partitions that are closed without a log entry; children of a split in a partition
- *       other than their root's</td></tr>
- *   <tr><td>9</td><td>passages, a standby embedding; spellings, synonyms, a reranker; erasures, quotas,
- *       an encrypted archive</td></tr>
- *   <tr><td>10</td><td>records that wait for their vectors; a first embedding for a collection</td></tr>
- *   <tr><td>11</td><td>the mark of a vector that has outlived its text</td></tr>
- *   <tr><td>12</td><td>checkpoints in which versions share metadata</td></tr>
- * </table>
+ * <p>The section "Feature levels" of docs/operations/upgrading.md lists what raises each level.
  */
 public final class FeatureLevels {
   /** The level of an empty log, and of a process that reports none. */
