@@ -11,6 +11,9 @@ final class SparseIndex {
   static final int EVERY_BYTES = 16 << 10;
   private static final int WIDTH = 3;
 
+  /** A node holds those of all its segments. All places would take 1.5 GiB of heap for 1 TiB. */
+  static final int DECODED_MAX = 256;
+
   private long[] rows = new long[WIDTH * 16];
   private int size;
 
@@ -52,12 +55,18 @@ final class SparseIndex {
     return size * WIDTH * Long.BYTES;
   }
 
+  /** Reads so many places, and keeps at most {@link #DECODED_MAX} at equal distances. */
   static SparseIndex decode(ByteBuffer source, int size) {
+    int step = Math.max(1, Math.ceilDiv(size, DECODED_MAX));
     var index = new SparseIndex();
-    index.rows = new long[Math.max(1, size) * WIDTH];
-    index.size = size;
+    index.size = Math.ceilDiv(size, step);
+    index.rows = new long[Math.max(1, index.size) * WIDTH];
     for (int i = 0; i < size * WIDTH; i++) {
-      index.rows[i] = source.getLong();
+      long number = source.getLong();
+      int place = i / WIDTH;
+      if (place % step == 0) {
+        index.rows[place / step * WIDTH + i % WIDTH] = number;
+      }
     }
     return index;
   }
