@@ -32,6 +32,9 @@ public final class CapacityLimit {
   private static final Set<Resource> SHARDS =
       Set.of(Resource.MEMORY, Resource.HEAP, Resource.MEMORY_MAPS);
 
+  /** Data takes a map for each file of a checkpoint. From 95% on, a start would not open it all. */
+  private static final int MAPS_PERCENT_FOR_DATA = 90;
+
   private final ClusterAccess cluster;
 
   public CapacityLimit(ClusterAccess cluster) {
@@ -45,7 +48,8 @@ public final class CapacityLimit {
    */
   public void check(WriteContext context, List<Operation> operations) {
     for (StorageNodeView node : cluster.replicas().nodes()) {
-      Optional<ResourceUse> exhausted = exhausted(node, DATA).or(() -> exhausted(node, DISK));
+      Optional<ResourceUse> exhausted =
+          exhausted(node, DATA).or(() -> outOfMaps(node)).or(() -> exhausted(node, DISK));
       if (exhausted.isPresent()) {
         Set<ShardId> shards =
             operations.stream()
@@ -101,6 +105,18 @@ public final class CapacityLimit {
         .findFirst();
   }
 
+  /** The limit that a node reports for its maps is the lower one, for new shards. */
+  private static Optional<ResourceUse> outOfMaps(StorageNodeView node) {
+    return node.resources().stream()
+        .filter(use -> use.resource() == Resource.MEMORY_MAPS)
+        .filter(use -> use.used() >= mapsForData(use))
+        .findFirst();
+  }
+
+  private static long mapsForData(ResourceUse maps) {
+    return maps.capacity() * MAPS_PERCENT_FOR_DATA / 100;
+  }
+
   private static String figures(StorageNodeView node, ResourceUse use) {
     return switch (use.resource()) {
       case MEMORY ->
@@ -110,8 +126,8 @@ public final class CapacityLimit {
           "storage node %s uses %s of %s Java heap and takes new data below %s only"
               .formatted(node.name(), bytes(use.used()), bytes(use.capacity()), bytes(use.limit()));
       case MEMORY_MAPS ->
-          "storage node %s uses %d of %d memory maps and takes new shards below %d only"
-              .formatted(node.name(), use.used(), use.capacity(), use.limit());
+          "storage node %s uses %d of %d memory maps and takes new shards below %d only, new data below %d"
+              .formatted(node.name(), use.used(), use.capacity(), use.limit(), mapsForData(use));
       case DISK ->
           "storage node %s uses %s of %s disk and takes new data below %s only"
               .formatted(node.name(), bytes(use.used()), bytes(use.capacity()), bytes(use.limit()));
@@ -123,7 +139,7 @@ public final class CapacityLimit {
       case MEMORY -> "delete data, or give the node more memory";
       case HEAP -> "delete data, or give the node a larger heap (VECRAFT_HEAP)";
       case MEMORY_MAPS ->
-          "drop collections, use fewer shards, or raise vm.max_map_count on its machine";
+          "drop collections, use fewer shards, add a storage node, or raise vm.max_map_count on its machine";
       case DISK -> "give the node a larger disk, add a storage node, or drop a collection";
     };
   }

@@ -147,6 +147,16 @@ class CapacityLimitTest {
   }
 
   @Test
+  void newDataIsRefusedWhileAStartCanStillMapAllFiles() {
+    cluster.resources = List.of(new ResourceUse(Resource.MEMORY_MAPS, 90, 80, 100));
+    refused(ErrorCode.BACK_PRESSURE, "90 of 100 memory maps", () -> write("third", "c"));
+    assertThat(count()).isEqualTo(2);
+    cluster.resources = List.of(new ResourceUse(Resource.MEMORY_MAPS, 89, 80, 100));
+    write("third", "c");
+    assertThat(count()).isEqualTo(3);
+  }
+
+  @Test
   void theFillingOfAStandbyEmbeddingWaitsForMemory() {
     cluster.admin.create(
         request("create"),
