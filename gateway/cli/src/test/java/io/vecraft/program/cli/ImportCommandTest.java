@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.control.plan.SplitPlan;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.imports.ExportCount;
 import io.vecraft.program.rest.FakeServer;
@@ -14,6 +15,7 @@ import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -525,6 +527,25 @@ class ImportCommandTest {
     assertThat(out.toString()).contains("it holds 3.");
     assertThat(call("import", one.toString(), "--collection=named", "--id-field=sku")).isZero();
     assertThat(err.toString()).doesNotContain("row numbers");
+  }
+
+  @Test
+  void suggestsShardsForRowsThatCauseASplit(@TempDir Path directory) throws Exception {
+    // The file is a hole, and the server refuses its zeros with the first request.
+    String file = directory.resolve("zeros.npy").toString();
+    long rows = SplitPlan.DEFAULT_RECORDS;
+    String header = "{'descr': '<f4', 'fortran_order': False, 'shape': (" + rows + ", 2), }\n";
+    try (var zeros = new RandomAccessFile(file, "rw")) {
+      zeros.writeBytes("\223NUMPY\1\0" + (char) header.length() + "\0" + header);
+      zeros.setLength(zeros.length() + rows * 2 * Float.BYTES);
+    }
+    assertThat(call("import", file)).isNotZero();
+    assertThat(err.toString())
+        .containsSubsequence("may reach 10,000,000 records", "--shards 2 ", "Created collection");
+    for (String enough : List.of("--shards=2", "--limit=" + (rows - 1))) {
+      assertThat(call("import", file, enough)).isNotZero();
+      assertThat(err.toString()).contains("Created collection").doesNotContain("--shards");
+    }
   }
 
   @ParameterizedTest

@@ -172,6 +172,10 @@ public final class FileImport {
             "--embed-texts: collection %s has no embedding; name a new --collection and its --embedding"
                 .formatted(target.name()));
       }
+      // A split never divides a tenant.
+      if (!resumes && target.tenant().isEmpty()) {
+        ShardAdvice.of(definition, source.total()).ifPresent(display::note);
+      }
       if (!exists) {
         create((ObjectNode) definition, exported.isEmpty());
       }

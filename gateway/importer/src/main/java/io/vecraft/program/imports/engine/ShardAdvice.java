@@ -1,0 +1,36 @@
+package io.vecraft.program.imports.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Suggests more shards for an import whose rows would make the server split them. */
+final class ShardAdvice {
+  /** The default of the server's {@code --split-records}, which its API does not report. */
+  private static final long SPLIT_RECORDS = 10_000_000;
+
+  /** Hashes do not fill the shards exactly evenly. */
+  private static final double HEADROOM = 1.02;
+
+  private ShardAdvice() {}
+
+  /**
+   * @param collection its description, or the definition with which it will be created
+   */
+  static Optional<String> of(JsonNode collection, long rows) {
+    long records = collection.path("records").asLong() + rows;
+    int shards =
+        Math.max(collection.path("shards").asInt(1), collection.path("shard_states").size());
+    if (records < shards * SPLIT_RECORDS) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "The collection may reach %,d records, and by default a shard is split at %,d. An"
+                + " import into a new collection with --shards %d saves that work.",
+            records,
+            SPLIT_RECORDS,
+            (long) (records * HEADROOM / SPLIT_RECORDS) + 1));
+  }
+}
