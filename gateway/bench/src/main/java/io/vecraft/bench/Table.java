@@ -64,6 +64,15 @@ public final class Table {
     screen.table().accept(names, cells);
   }
 
+  /** Shows a row as one line, and adds it to the report, for a table that grows slowly. */
+  public void show(Row row) {
+    json.add(Harness.JSON.valueToTree(row.values));
+    List<String> cells =
+        row.values.entrySet().stream().map(e -> e.getKey() + " " + text(e.getValue())).toList();
+    String first = text(row.values.values().iterator().next());
+    screen.line().accept(first + ": " + String.join("; ", cells.subList(1, cells.size())));
+  }
+
   /** Four significant digits: more would claim more than a run can show. */
   private static double rounded(double value) {
     if (value == 0 || !Double.isFinite(value)) {

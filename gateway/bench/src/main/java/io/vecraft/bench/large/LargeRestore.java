@@ -21,7 +21,7 @@ public final class LargeRestore {
 
   public static void run(LargeRun run) throws IOException {
     Harness harness = run.harness();
-    run.generate(0);
+    run.generate();
     Path archive = harness.scratch("archive");
     Table table = harness.table("restore", "A database imported, and restored from its archive");
     try (MeasuredServer server = run.start("data", "--archive=" + archive)) {

@@ -35,11 +35,10 @@ public record LargeRun(Harness harness, int vectors, int dimension, long seed, i
   }
 
   /** Generates the vectors, and writes the file that {@link #importer} reads. */
-  Mixture generate(int queries) throws IOException {
+  void generate() throws IOException {
     harness.progress("making %,d vectors", vectors);
-    Mixture mixture = Mixture.of(dimension, vectors, queries, seed);
+    Mixture mixture = Mixture.of(dimension, vectors, 0, seed);
     NpyFile.write(harness.scratch("vectors.npy"), mixture.base());
-    return mixture;
   }
 
   void define(Api api) {
@@ -49,7 +48,7 @@ public record LargeRun(Harness harness, int vectors, int dimension, long seed, i
   }
 
   /** Starts {@code vecraft import}, which records its progress in the directory {@code state}. */
-  Process importer(String state) throws IOException {
+  private Process importer(String state) throws IOException {
     Path file = harness.scratch("vectors.npy");
     var target = List.of("--collection=" + Requests.NAME, "--endpoint=http://127.0.0.1:" + port);
     var builder = new ProcessBuilder(Programs.vecraft("512m", "import", file, "--no-wait", target));

@@ -126,6 +126,35 @@ class BenchCommandTest {
 
   @Test
   @Tag("last_tier")
+  void countsTheRecordsOfALargeLoadAfterEachFault() throws Exception {
+    Path json = directory.resolve("report.json");
+    Path work = directory.resolve("work");
+    assertThat(
+            Vecraft.run(
+                "bench",
+                "million",
+                "--faults",
+                "--vectors=10000",
+                "--dimension=8",
+                "--server=default-timeout-ms=10000",
+                "--server=max-timeout-ms=10000",
+                "--server=checkpoint-interval-ms=2000",
+                "--server=warm-up-s=0",
+                "--json=" + json,
+                "--work=" + work))
+        .isZero();
+    JsonNode rows = RestClient.JSON.readTree(Files.readAllBytes(json)).path("vecraft");
+    assertThat(rows.findValuesAsText("what"))
+        .containsSubsequence("step", "indexed", "search of 1%", "kill -9 at rest", "compaction");
+    assertThat(rows.findValues("recall")).hasSize(5).allMatch(r -> r.asDouble() >= 0.95);
+    List<JsonNode> counted = rows.findParents("wanted");
+    assertThat(counted.getFirst().path("records").asInt()).isGreaterThan(10_000);
+    assertThat(counted.getLast().path("records").asInt()).isBetween(9_000, 9_999);
+    assertThat(work).isDirectoryNotContaining("glob:**/run-*");
+  }
+
+  @Test
+  @Tag("last_tier")
   void measuresAGrowingCollection() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(
@@ -257,6 +286,8 @@ class BenchCommandTest {
     for (List<String> options :
         List.of(
             List.of("--peers=hnswlib"),
+            List.of("--growth", "--cluster"),
+            List.of(embeddings, "--faults"),
             List.of("--embeddings=missing.npy"),
             List.of(embeddings, "--peers=nobody"),
             List.of(embeddings, "--peers=none,hnswlib"),

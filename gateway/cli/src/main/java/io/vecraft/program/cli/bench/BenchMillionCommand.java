@@ -3,14 +3,17 @@ package io.vecraft.program.cli.bench;
 import io.vecraft.bench.Harness;
 import io.vecraft.bench.large.LargeComparison;
 import io.vecraft.bench.large.LargeGrowth;
-import io.vecraft.bench.large.LargeImport;
+import io.vecraft.bench.large.LargeLoad;
 import io.vecraft.bench.large.LargeRestore;
 import io.vecraft.bench.large.LargeRun;
+import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.failure.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,8 +26,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Import a million generated vectors into servers of this command's own: measures the import,",
-      "restarts and memory, and imports again after kill -9 in the midst.",
+      "Load generated vectors into a server that this command starts, and measure the load, memory,",
+      "disk, searches and a restart after kill -9. Exit with 1 if a record is lost.",
       "With --embeddings, compare loading and searching with other systems instead."
     })
 final class BenchMillionCommand implements Callable<Integer> {
@@ -48,8 +51,31 @@ final class BenchMillionCommand implements Callable<Integer> {
       names = "--seed",
       defaultValue = "1",
       paramLabel = "N",
-      description = "Of the vectors and of the moment of the kill. Default: ${DEFAULT-VALUE}.")
+      description = "Of the vectors. Default: ${DEFAULT-VALUE}.")
   long seed = 1;
+
+  @Option(
+      names = "--cluster",
+      description = "Load a compact cluster of three processes, with two replicas.")
+  boolean cluster;
+
+  @Option(
+      names = "--searches",
+      description = "Search twice a second during the load, instead of every 15 seconds.")
+  boolean searches;
+
+  @Option(
+      names = "--faults",
+      description =
+          "Also kill the servers during a split. Then a single server deletes a tenth and compacts;"
+              + " a cluster has an archive, rebuilds a lost node, and is restored.")
+  boolean faults;
+
+  @Option(
+      names = "--server",
+      paramLabel = "NAME=VALUE",
+      description = "A setting of the servers, such as split-records=5000000; may be repeated.")
+  Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
       names = "--restore",
@@ -75,8 +101,8 @@ final class BenchMillionCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "For --embeddings: of hnswlib, qdrant-edge-py, lancedb and paths of other programs"
-              + " vecraft, separated by commas, or none. Default: the first three.")
+          "Paths of other programs vecraft to measure too, separated by commas. With --embeddings"
+              + " also hnswlib, qdrant-edge-py and lancedb, which are its default, or none.")
   List<String> peers = List.of();
 
   @Mixin ReportOptions report = new ReportOptions();
@@ -88,23 +114,49 @@ final class BenchMillionCommand implements Callable<Integer> {
     if (restore && growth) {
       throw new UsageException("--restore and --growth are separate measurements; choose one");
     }
+    if (!restore && !growth && embeddings.isEmpty()) {
+      return load();
+    }
+    if (cluster || searches || faults || !settings.isEmpty()) {
+      throw new UsageException(
+          "--cluster, --searches, --faults and --server are not for --restore, --growth or"
+              + " --embeddings");
+    }
     if (embeddings.isPresent()) {
       return compare(embeddings.get());
     }
     if (!peers.isEmpty()) {
-      throw new UsageException("--peers needs --embeddings");
+      throw new UsageException("--peers is not for --restore or --growth");
     }
     try (Harness harness = Harnesses.open(report)) {
       var run = new LargeRun(harness, vectors, dimension, seed);
       if (restore) {
         LargeRestore.run(run);
-      } else if (growth) {
-        new LargeGrowth(run).run();
       } else {
-        new LargeImport(run).run();
+        new LargeGrowth(run).run();
       }
       return report.save(harness.finish());
     }
+  }
+
+  private int load() throws IOException {
+    for (String peer : peers) {
+      if (!isProgram(peer)) {
+        throw new UsageException(
+            "without --embeddings, --peers must be paths of other programs vecraft, not " + peer);
+      }
+    }
+    try (Harness harness = Harnesses.open(report)) {
+      var plan = new LargeLoad.Plan(vectors, dimension, seed, cluster, searches, faults, settings);
+      boolean complete = new LargeLoad(harness, plan).run(peers.stream().distinct().toList());
+      int code = report.save(harness.finish());
+      return complete ? code : ExitCodes.FAILURE;
+    }
+  }
+
+  private static boolean isProgram(String peer) {
+    Path path = Path.of(peer);
+    return peer.contains("/") && Files.isRegularFile(path) && Files.isExecutable(path);
   }
 
   private int compare(Path file) throws IOException {
@@ -132,9 +184,7 @@ final class BenchMillionCommand implements Callable<Integer> {
       return List.of();
     }
     for (String peer : peers) {
-      Path path = Path.of(peer);
-      boolean program = peer.contains("/") && Files.isRegularFile(path) && Files.isExecutable(path);
-      if (!program && !LargeComparison.PEERS.contains(peer)) {
+      if (!isProgram(peer) && !LargeComparison.PEERS.contains(peer)) {
         throw new UsageException(
             "--peers must be some of %s and paths of other programs vecraft, or %s alone, not %s"
                 .formatted(String.join(", ", LargeComparison.PEERS), NO_PEERS, peer));
