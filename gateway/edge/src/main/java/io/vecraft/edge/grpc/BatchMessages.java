@@ -4,6 +4,9 @@ import io.vecraft.coordinator.request.BatchAnswer;
 import io.vecraft.coordinator.request.Condition;
 import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.body.BatchBody;
+import io.vecraft.edge.body.MessageValues;
+import io.vecraft.edge.body.RecordMessages;
+import io.vecraft.edge.body.VectorMessages;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.write.Writes;
 import io.vecraft.edge.write.Writes.Change;
@@ -32,7 +35,7 @@ record BatchMessages(Convert convert) {
             call.call(),
             collection,
             changes,
-            Convert.ack(request.getAck()),
+            MessageValues.ack(request.getAck()),
             /* stopAtMissing= */ false);
     var response = WriteBatchResponse.newBuilder();
     for (BatchAnswer.Result result : answer.results()) {
@@ -63,7 +66,11 @@ record BatchMessages(Convert convert) {
     if (operation.getUpsertCount() > 0) {
       given.add(
           new Change.Upsert(
-              each(operation.getUpsertList(), path + ".upsert", convert::record), onlyIf));
+              each(
+                  operation.getUpsertList(),
+                  path + ".upsert",
+                  (m, at) -> RecordMessages.record(m, convert.checks(), at)),
+              onlyIf));
     }
     if (operation.getPatchCount() > 0) {
       given.add(
@@ -85,7 +92,9 @@ record BatchMessages(Convert convert) {
   }
 
   private Condition condition(long ifVersion, String path) {
-    return convert.checks().condition(false, Convert.stamp(ifVersion, path + ".if_version"), path);
+    return convert
+        .checks()
+        .condition(false, MessageValues.stamp(ifVersion, path + ".if_version"), path);
   }
 
   private WriteItem.Delete delete(BatchDelete delete, String path) {
@@ -96,11 +105,17 @@ record BatchMessages(Convert convert) {
   private WriteItem.Patch patch(BatchPatch patch, String path) {
     return new WriteItem.Patch(
         convert.checks().id(patch.getId(), path + ".id"),
-        convert.metadata(patch.hasMetadata(), patch.getMetadata(), patch.getMetadataJson(), path),
+        RecordMessages.metadata(
+            patch.hasMetadata(),
+            patch.getMetadata(),
+            patch.getMetadataJson(),
+            convert.checks(),
+            path),
         condition(patch.getIfVersion(), path),
         VectorMessages.patched(
             patch.hasVector(), patch.getVector(), patch.getVectorsMap(), convert.checks(), path),
-        convert.edit(patch.getReplace(), patch.getAt(), patch.getRemoveList(), path));
+        RecordMessages.edit(
+            patch.getReplace(), patch.getAt(), patch.getRemoveList(), convert.checks(), path));
   }
 
   private Change matching(MatchingPatch patch, String path) {
@@ -110,8 +125,12 @@ record BatchMessages(Convert convert) {
                 () -> Checks.invalid("a filter is needed; {} matches all", path + ".filters")),
         new WriteItem.Patch(
             "",
-            convert.metadata(
-                patch.hasMetadata(), patch.getMetadata(), patch.getMetadataJson(), path),
+            RecordMessages.metadata(
+                patch.hasMetadata(),
+                patch.getMetadata(),
+                patch.getMetadataJson(),
+                convert.checks(),
+                path),
             Condition.NONE,
             VectorMessages.patched(
                 patch.hasVector(),
@@ -119,6 +138,7 @@ record BatchMessages(Convert convert) {
                 patch.getVectorsMap(),
                 convert.checks(),
                 path),
-            convert.edit(patch.getReplace(), patch.getAt(), patch.getRemoveList(), path)));
+            RecordMessages.edit(
+                patch.getReplace(), patch.getAt(), patch.getRemoveList(), convert.checks(), path)));
   }
 }

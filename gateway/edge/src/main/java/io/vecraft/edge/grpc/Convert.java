@@ -1,33 +1,27 @@
 package io.vecraft.edge.grpc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Struct;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.CheckedFilter;
-import io.vecraft.coordinator.request.Ack;
+import io.vecraft.edge.body.MessageValues;
+import io.vecraft.edge.body.VectorMessages;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
-import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.json.Structs;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.response.Found;
-import io.vecraft.edge.response.Written;
-import io.vecraft.edge.write.RecordParams;
-import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.api.ConsistencyInfo;
 import io.vecraft.proto.api.ConsistencyLevel;
 import io.vecraft.proto.api.ItemResult;
 import io.vecraft.proto.api.ReadOptions;
-import io.vecraft.proto.api.Record;
 import io.vecraft.proto.api.StoredRecord;
 import io.vecraft.proto.api.Warning;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -52,15 +46,6 @@ final class Convert {
     return tokens;
   }
 
-  /** The result of a write; its session token also goes into the headers of the answer. */
-  <T> Written<T> written(GrpcCall call, T value, long stamp) {
-    return written(call, value, stamp, stamp);
-  }
-
-  <T> Written<T> written(GrpcCall call, T value, long stamp, long sessionStamp) {
-    return new Written<>(value, call.call(), stamp, call.token(tokens.encode(sessionStamp)));
-  }
-
   /** The result of a read; its session token also goes into the headers of the answer. */
   <T> Found<T> found(
       GrpcCall call,
@@ -82,69 +67,18 @@ final class Convert {
 
   /** A collection's name; empty is the default one. */
   String collection(String name, String field) {
-    return name.isEmpty() ? Checks.DEFAULT_COLLECTION : checks.collection(name, field);
-  }
-
-  /** A packed list, copied once. */
-  static float[] floats(int n, FloatAt at) {
-    float[] values = new float[n];
-    for (int i = 0; i < n; i++) {
-      values[i] = at.get(i);
-    }
-    return values;
-  }
-
-  /** Reads one element of a list without boxing it. */
-  @FunctionalInterface
-  interface FloatAt {
-    float get(int position);
-  }
-
-  /** A stamp; 0 stands for none. */
-  static long stamp(long value, String field) {
-    if (value < 0) {
-      throw Checks.invalid(Long.toUnsignedString(value) + " is not a stamp of 63 bits", field);
-    }
-    return value;
-  }
-
-  static Ack ack(io.vecraft.proto.api.Ack ack) {
-    return switch (ack) {
-      case JOURNAL -> Ack.JOURNAL;
-      case APPLIED -> Ack.APPLIED;
-      case UNRECOGNIZED -> throw Checks.invalid("ack is JOURNAL or APPLIED", "ack");
-    };
-  }
-
-  static void level(ConsistencyLevel level, ReadParams read) {
-    switch (level) {
-      // Not told from a level that was not set: then the header may name one.
-      case EVENTUAL -> {}
-      case BOUNDED_STALENESS -> read.level(io.vecraft.coordinator.read.ConsistencyLevel.BOUNDED);
-      case READ_YOUR_WRITES ->
-          read.level(io.vecraft.coordinator.read.ConsistencyLevel.READ_YOUR_WRITES);
-      case STRONG -> read.level(io.vecraft.coordinator.read.ConsistencyLevel.STRONG);
-      case UNRECOGNIZED -> throw Checks.invalid("unknown consistency level", "consistency_level");
-    }
-  }
-
-  static void staleness(long ms, ReadParams read) {
-    if (ms < 0 || ms > ReadParams.MAX_STALENESS_MS) {
-      throw Checks.invalid(ms + " is not in 0.." + ReadParams.MAX_STALENESS_MS, "max_staleness_ms");
-    }
-    if (ms > 0) {
-      read.maxStalenessMs(ms);
-    }
+    return MessageValues.collection(name, checks, field);
   }
 
   /** How to read, from message and headers; the message wins. */
   ReadParams read(ReadOptions options, RequestHeaders headers) {
     var read = new ReadParams();
-    level(options.getConsistencyLevel(), read);
-    staleness(options.getMaxStalenessMs(), read);
-    read.minRequiredStamp(stamp(options.getMinRequiredOffset(), "min_required_offset"));
+    MessageValues.level(options.getConsistencyLevel(), read);
+    MessageValues.staleness(options.getMaxStalenessMs(), read);
+    read.minRequiredStamp(
+        MessageValues.stamp(options.getMinRequiredOffset(), "min_required_offset"));
     if (options.getAsOf() != 0) {
-      read.asOf(asOf(options.getAsOf()));
+      read.asOf(MessageValues.asOf(options.getAsOf()));
     }
     read.allowPartial(options.getAllowPartial());
     read.headers(headers);
@@ -154,56 +88,6 @@ final class Convert {
   /** The stamp of a token in a message, 0 without one. */
   long token(String token) {
     return token.isEmpty() ? 0 : tokens.decode(token, "session_token");
-  }
-
-  RecordParams record(Record record, String path) {
-    Optional<float[]> vector =
-        record.getVectorCount() == 0
-            ? Optional.empty()
-            : Optional.of(
-                checks.vector(
-                    floats(record.getVectorCount(), record::getVector),
-                    Checks.under(path, "vector")));
-    String id = record.getId().isEmpty() ? "" : checks.id(record.getId(), Checks.under(path, "id"));
-    return new RecordParams(
-        path,
-        id,
-        vector,
-        record.getVectorsCount() == 0
-            ? Optional.empty()
-            : Optional.of(VectorMessages.read(record.getVectorsMap(), checks, path)),
-        record.getText().isEmpty() ? Optional.empty() : Optional.of(record.getText()),
-        metadata(record.hasMetadata(), record.getMetadata(), record.getMetadataJson(), path),
-        checks.condition(
-            record.getIfAbsent(),
-            record.getIfPresent(),
-            stamp(record.getIfVersion(), Checks.under(path, "if_version")),
-            path),
-        VectorMessages.passages(record.getPassagesList(), checks, path),
-        record.getEmbedLater());
-  }
-
-  /** Metadata in either form; empty where there is none. */
-  byte[] metadata(boolean hasStruct, Struct struct, String json, String path) {
-    if (!json.isEmpty()) {
-      String field = Checks.under(path, "metadata_json");
-      if (hasStruct) {
-        throw Checks.invalid("metadata and metadata_json exclude each other", field);
-      }
-      return checks.metadata(json.getBytes(StandardCharsets.UTF_8), field);
-    }
-    String field = Checks.under(path, "metadata");
-    return hasStruct ? checks.metadata(Structs.json(struct, field), field) : new byte[0];
-  }
-
-  /** What a patch does with metadata; a message without metadata has an empty object. */
-  MetadataEdit edit(boolean replace, String at, List<String> remove, String path) {
-    return checks.edit(
-        /* hasMetadata= */ true,
-        replace,
-        Optional.of(at).filter(text -> !text.isEmpty()),
-        remove,
-        path);
   }
 
   /** Stored metadata as {@code metadata_json}. */
@@ -299,10 +183,5 @@ final class Convert {
       case READ_YOUR_WRITES -> ConsistencyLevel.READ_YOUR_WRITES;
       case STRONG -> ConsistencyLevel.STRONG;
     };
-  }
-
-  /** The moment of a read of the past. */
-  static long asOf(long value) {
-    return StampText.moment(stamp(value, "as_of"), "as_of");
   }
 }

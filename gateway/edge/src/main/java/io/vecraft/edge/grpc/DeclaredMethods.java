@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
@@ -127,7 +128,7 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
 
     @Override
     public long number(String name) {
-      return Convert.stamp((long) value(name).orElseThrow(), name);
+      return MessageValues.stamp((long) value(name).orElseThrow(), name);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.lineage.Lineage;
 import io.vecraft.coordinator.read.HistoryAnswer;
+import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.lineage.Journals;
 import io.vecraft.edge.read.Reads;
@@ -65,8 +66,8 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
           Optional<String> collection =
               Convert.given(request.getCollection())
                   .map(name -> convert.checks().collection(name, "collection"));
-          long from = Convert.stamp(request.getFrom(), "from");
-          long after = Convert.stamp(request.getAfter(), "after");
+          long from = MessageValues.stamp(request.getFrom(), "from");
+          long after = MessageValues.stamp(request.getAfter(), "after");
           long above = Math.max(after, Math.max(0, from - 1));
           try (Lineage.Tail tail = journals.tail(call.call(), collection, above)) {
             while (sink.open()) {

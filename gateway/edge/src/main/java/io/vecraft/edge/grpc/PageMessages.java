@@ -2,6 +2,7 @@ package io.vecraft.edge.grpc;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.vecraft.common.load.CurrentRequest;
+import io.vecraft.edge.body.VectorMessages;
 import io.vecraft.edge.read.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.FacetResult;

@@ -8,6 +8,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
 import io.vecraft.edge.body.AnalyzeBody;
 import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.MessageJson;
 import io.vecraft.edge.body.TreeBody;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;

@@ -10,7 +10,10 @@ import io.vecraft.coordinator.request.FilterAnswer;
 import io.vecraft.coordinator.request.ItemResult.Outcome;
 import io.vecraft.coordinator.request.WriteAnswer;
 import io.vecraft.coordinator.request.WriteItem;
+import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.body.QueryBody;
+import io.vecraft.edge.body.RecordMessages;
+import io.vecraft.edge.body.VectorMessages;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.limits.Limit;
@@ -65,9 +68,10 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
     runner.write(
         out,
         call -> {
-          RecordParams params = convert.record(request.getRecord(), "record");
+          RecordParams params =
+              RecordMessages.record(request.getRecord(), convert.checks(), "record");
           String collection = convert.collection(request.getCollection(), "collection");
-          Ack ack = Convert.ack(request.getAck());
+          Ack ack = MessageValues.ack(request.getAck());
           return written(call, writes.one(call.call(), collection, params, ack));
         });
   }
@@ -79,7 +83,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
         call -> {
           String collection = convert.collection(request.getCollection(), "collection");
           List<RecordParams> batch = records(request.getRecordsList());
-          Ack ack = Convert.ack(request.getAck());
+          Ack ack = MessageValues.ack(request.getAck());
           return written(call, writes.batch(call.call(), collection, batch, "records", ack));
         });
   }
@@ -90,7 +94,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
     var batch = new ArrayList<RecordParams>(records.size());
     for (int i = 0; i < records.size(); i++) {
       String path = "records[" + i + "]";
-      RecordParams params = convert.record(records.get(i), path);
+      RecordParams params = RecordMessages.record(records.get(i), convert.checks(), path);
       if (!params.id().isEmpty()) {
         convert.checks().unique(seen, params.id(), path + ".id");
       }
@@ -107,10 +111,11 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
           var item =
               new WriteItem.Patch(
                   convert.checks().id(request.getId(), "id"),
-                  convert.metadata(
+                  RecordMessages.metadata(
                       request.getMetadataJson().isEmpty() || request.hasMetadata(),
                       request.getMetadata(),
                       request.getMetadataJson(),
+                      convert.checks(),
                       ""),
                   condition(request.getIfVersion()),
                   VectorMessages.patched(
@@ -119,9 +124,14 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
                       request.getVectorsMap(),
                       convert.checks(),
                       ""),
-                  convert.edit(request.getReplace(), request.getAt(), request.getRemoveList(), ""));
+                  RecordMessages.edit(
+                      request.getReplace(),
+                      request.getAt(),
+                      request.getRemoveList(),
+                      convert.checks(),
+                      ""));
           String collection = convert.collection(request.getCollection(), "collection");
-          Ack ack = Convert.ack(request.getAck());
+          Ack ack = MessageValues.ack(request.getAck());
           return written(call, writes.patch(call.call(), collection, item, ack));
         });
   }
@@ -133,7 +143,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
 
   private PatchManyResponse patchMany(GrpcCall call, PatchManyRequest request) {
     String collection = convert.collection(request.getCollection(), "collection");
-    Ack ack = Convert.ack(request.getAck());
+    Ack ack = MessageValues.ack(request.getAck());
     Optional<Filter> filter =
         convert.checks().filterOfMessage(request.getFilter(), request.getFiltersMap());
     if (filter.isPresent() == request.getAll()) {
@@ -145,10 +155,15 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
       throw Checks.invalid("metadata, metadata_json or remove is needed", "metadata");
     }
     byte[] metadata =
-        convert.metadata(
-            request.hasMetadata(), request.getMetadata(), request.getMetadataJson(), "");
+        RecordMessages.metadata(
+            request.hasMetadata(),
+            request.getMetadata(),
+            request.getMetadataJson(),
+            convert.checks(),
+            "");
     MetadataEdit edit =
-        convert.edit(request.getReplace(), request.getAt(), request.getRemoveList(), "");
+        RecordMessages.edit(
+            request.getReplace(), request.getAt(), request.getRemoveList(), convert.checks(), "");
     var patch = new WriteItem.Patch("", metadata, Condition.NONE, List.of(), edit);
     FilterAnswer answer =
         Convert.filtered(
@@ -177,13 +192,13 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
               new WriteItem.Delete(
                   convert.checks().id(request.getId(), "id"), condition(request.getIfVersion()));
           String collection = convert.collection(request.getCollection(), "collection");
-          Ack ack = Convert.ack(request.getAck());
+          Ack ack = MessageValues.ack(request.getAck());
           return written(call, writes.delete(call.call(), collection, item, ack));
         });
   }
 
   private Condition condition(long ifVersion) {
-    return convert.checks().condition(false, Convert.stamp(ifVersion, "if_version"), "");
+    return convert.checks().condition(false, MessageValues.stamp(ifVersion, "if_version"), "");
   }
 
   private WriteResult written(GrpcCall call, Writes.Single done) {
@@ -207,7 +222,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
 
   private DeleteManyResponse deleteMany(GrpcCall call, DeleteManyRequest request) {
     String collection = convert.collection(request.getCollection(), "collection");
-    Ack ack = Convert.ack(request.getAck());
+    Ack ack = MessageValues.ack(request.getAck());
     Optional<Filter> filter =
         convert.checks().filterOfMessage(request.getFilter(), request.getFiltersMap());
     int ways =

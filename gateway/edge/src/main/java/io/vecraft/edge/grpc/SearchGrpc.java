@@ -6,7 +6,10 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.Warning;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.BoostFields;
+import io.vecraft.edge.body.MessageJson;
+import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.body.PageFields;
+import io.vecraft.edge.body.VectorMessages;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.read.Pages;
 import io.vecraft.edge.search.SearchParams;
@@ -87,7 +90,8 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     var params = new SearchParams();
     if (request.getVectorCount() > 0) {
       params.vector(
-          checks.vector(Convert.floats(request.getVectorCount(), request::getVector), "vector"));
+          checks.vector(
+              MessageValues.floats(request.getVectorCount(), request::getVector), "vector"));
     }
     if (!request.getText().isEmpty()) {
       TABLE.set("text", request.getText(), checks, params);
@@ -98,12 +102,12 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     if (request.getEf() != 0) {
       TABLE.set("ef", request.getEf(), checks, params);
     }
-    Convert.level(request.getConsistencyLevel(), params.read);
-    Convert.staleness(request.getMaxStalenessMs(), params.read);
+    MessageValues.level(request.getConsistencyLevel(), params.read);
+    MessageValues.staleness(request.getMaxStalenessMs(), params.read);
     params.read.minRequiredStamp(
-        Convert.stamp(request.getMinRequiredOffset(), "min_required_offset"));
+        MessageValues.stamp(request.getMinRequiredOffset(), "min_required_offset"));
     if (request.getAsOf() != 0) {
-      params.read.asOf(Convert.asOf(request.getAsOf()));
+      params.read.asOf(MessageValues.asOf(request.getAsOf()));
     }
     params.read.allowPartial(request.getAllowPartial());
     params.collection(convert.collection(request.getCollection(), "collection"));

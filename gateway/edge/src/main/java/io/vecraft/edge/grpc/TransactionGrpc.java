@@ -5,6 +5,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.request.WriteAnswer;
 import io.vecraft.coordinator.request.WriteItem;
+import io.vecraft.edge.body.MessageValues;
+import io.vecraft.edge.body.RecordMessages;
+import io.vecraft.edge.body.VectorMessages;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.write.RecordParams;
@@ -37,7 +40,8 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
         call ->
             response(
                 call,
-                writes.transaction(call.call(), steps(request), Convert.ack(request.getAck())),
+                writes.transaction(
+                    call.call(), steps(request), MessageValues.ack(request.getAck())),
                 convert));
   }
 
@@ -73,7 +77,9 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
     String collection = convert.collection(operation.getCollection(), path + ".collection");
     return switch (operation.getKindCase()) {
       case UPSERT ->
-          new Step.Upsert(collection, convert.record(operation.getUpsert(), path + ".upsert"));
+          new Step.Upsert(
+              collection,
+              RecordMessages.record(operation.getUpsert(), convert.checks(), path + ".upsert"));
       case PATCH -> {
         var patch = operation.getPatch();
         String under = path + ".patch";
@@ -81,16 +87,22 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
             collection,
             new WriteItem.Patch(
                 checks.id(patch.getId(), under + ".id"),
-                convert.metadata(
+                RecordMessages.metadata(
                     patch.getMetadataJson().isEmpty() || patch.hasMetadata(),
                     patch.getMetadata(),
                     patch.getMetadataJson(),
+                    convert.checks(),
                     under),
                 checks.condition(
-                    false, Convert.stamp(patch.getIfVersion(), under + ".if_version"), under),
+                    false, MessageValues.stamp(patch.getIfVersion(), under + ".if_version"), under),
                 VectorMessages.patched(
                     patch.hasVector(), patch.getVector(), patch.getVectorsMap(), checks, under),
-                convert.edit(patch.getReplace(), patch.getAt(), patch.getRemoveList(), under)));
+                RecordMessages.edit(
+                    patch.getReplace(),
+                    patch.getAt(),
+                    patch.getRemoveList(),
+                    convert.checks(),
+                    under)));
       }
       case DELETE -> {
         var delete = operation.getDelete();
@@ -100,7 +112,9 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
             new WriteItem.Delete(
                 checks.id(delete.getId(), under + ".id"),
                 checks.condition(
-                    false, Convert.stamp(delete.getIfVersion(), under + ".if_version"), under)));
+                    false,
+                    MessageValues.stamp(delete.getIfVersion(), under + ".if_version"),
+                    under)));
       }
       case KIND_NOT_SET -> throw Checks.invalid("upsert, patch or delete is needed", path);
     };

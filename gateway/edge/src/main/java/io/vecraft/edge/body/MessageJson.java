@@ -1,4 +1,4 @@
-package io.vecraft.edge.grpc;
+package io.vecraft.edge.body;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
@@ -20,11 +20,11 @@ import java.util.function.Predicate;
  * Writes the messages of a query as the JSON of the same fields. One reader then checks both
  * protocols, so that a tree has the same rules, limits and errors in each.
  */
-final class MessageJson {
+public final class MessageJson {
   private MessageJson() {}
 
   /** An object with those fields of a message that are set and wanted. */
-  static byte[] of(Message message, Predicate<String> wanted) {
+  public static byte[] of(Message message, Predicate<String> wanted) {
     var out = new JsonOut().object();
     fields(out, message, wanted);
     return out.endObject().bytes();

@@ -1,4 +1,4 @@
-package io.vecraft.edge.grpc;
+package io.vecraft.edge.body;
 
 import com.google.common.primitives.Floats;
 import com.google.protobuf.ByteString;
@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Named vectors, between the messages of the API and those of the journal. */
-final class VectorMessages {
+public final class VectorMessages {
   private VectorMessages() {}
 
   /** One value, without a name; a message without a kind gives one without a value. */
-  static NamedVector read(VectorValue value, Checks checks, String path) {
+  public static NamedVector read(VectorValue value, Checks checks, String path) {
     var vector = NamedVector.newBuilder();
     switch (value.getKindCase()) {
       case DENSE -> vector.setDense(row(value.getDense(), checks, path));
@@ -61,7 +61,7 @@ final class VectorMessages {
    *
    * @param vector the default one, which has the empty name in the journal
    */
-  static List<NamedVector> patched(
+  public static List<NamedVector> patched(
       boolean hasVector,
       VectorValue vector,
       Map<String, VectorValue> named,
@@ -80,7 +80,7 @@ final class VectorMessages {
     for (RecordPassage one : given) {
       float[] vector =
           checks.vector(
-              Convert.floats(one.getVectorCount(), one::getVector),
+              MessageValues.floats(one.getVectorCount(), one::getVector),
               Checks.under(path, "passages[" + passages.size() + "].vector"));
       passages.add(
           PassageVector.newBuilder()
@@ -92,7 +92,7 @@ final class VectorMessages {
     return passages;
   }
 
-  static RecordPassage passage(PassageVector stored) {
+  public static RecordPassage passage(PassageVector stored) {
     return RecordPassage.newBuilder()
         .setStart(stored.getStart())
         .setEnd(stored.getEnd())
@@ -101,11 +101,12 @@ final class VectorMessages {
   }
 
   private static ByteString row(DenseVector row, Checks checks, String path) {
-    return WireBytes.of(checks.vector(Convert.floats(row.getValuesCount(), row::getValues), path));
+    return WireBytes.of(
+        checks.vector(MessageValues.floats(row.getValuesCount(), row::getValues), path));
   }
 
   /** The field {@code vectors} of a record that is read. */
-  static Map<String, VectorValue> of(List<NamedVector> vectors) {
+  public static Map<String, VectorValue> of(List<NamedVector> vectors) {
     var values = new LinkedHashMap<String, VectorValue>();
     for (NamedVector vector : vectors) {
       var value = VectorValue.newBuilder();
