@@ -13,9 +13,10 @@ import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
-import io.vecraft.edge.operation.Administration;
 import io.vecraft.edge.operation.Arguments;
+import io.vecraft.edge.operation.DeclaredOperations;
 import io.vecraft.edge.operation.Operation;
+import io.vecraft.edge.operation.Operation.Reply;
 import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
@@ -40,7 +41,7 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
 
   private <Q, A> ServerMethodDefinition<Q, A> bound(ServerMethodDefinition<Q, A> method) {
     MethodDescriptor<Q, A> descriptor = method.getMethodDescriptor();
-    return Administration.ALL.stream()
+    return DeclaredOperations.ALL.stream()
         .filter(
             operation -> operation.grpcMethod().equals(Optional.of(descriptor.getFullMethodName())))
         .findFirst()
@@ -56,10 +57,13 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
     var response = (MethodDescriptor.PrototypeMarshaller<A>) method.getResponseMarshaller();
     Message empty = (Message) Objects.requireNonNull(response.getMessagePrototype());
     Function<GrpcCall, A> work =
-        call ->
-            response
-                .getMessageClass()
-                .cast(answer(operation.work(), call, request, empty.newBuilderForType()));
+        call -> {
+          var arguments = new Request(call, request, convert, services);
+          Reply<?> reply = operation.work().run().apply(arguments);
+          return response
+              .getMessageClass()
+              .cast(answer(reply, arguments, empty.newBuilderForType()));
+        };
     if (operation.isRead()) {
       runner.read(out, work);
     } else {
@@ -67,10 +71,9 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
     }
   }
 
-  private <T> Message answer(
-      Operation.Work<T> work, GrpcCall call, Message request, Message.Builder response) {
-    var arguments = new Request(call, request, convert, services);
-    T result = work.run().apply(arguments);
+  private static <T> Message answer(Reply<T> reply, Request arguments, Message.Builder response) {
+    GrpcCall call = arguments.grpc();
+    T result = reply.value();
     if (result instanceof Written<?> written) {
       call.token(written.sessionToken());
     } else if (result instanceof Found<?> found) {
@@ -83,7 +86,7 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
       return response.build();
     }
     return ResponseMessages.fill(
-            response, work.table().get(), result, arguments.flag("metadata_as_json"))
+            response, reply.table(), result, arguments.flag("metadata_as_json"))
         .build();
   }
 

@@ -2,6 +2,7 @@ package io.vecraft.edge.operation;
 
 import com.google.protobuf.Message;
 import io.vecraft.edge.admin.AliasService;
+import io.vecraft.edge.admin.CollectionParams;
 import io.vecraft.edge.admin.CollectionService;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.AliasBody;
@@ -10,6 +11,7 @@ import io.vecraft.edge.body.CollectionMessages;
 import io.vecraft.edge.body.ShardBody;
 import io.vecraft.edge.body.SwapBody;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.operation.Operation.Reply;
 import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.edge.response.Written;
 import io.vecraft.proto.api.AlterCollectionRequest;
@@ -45,22 +47,10 @@ final class CollectionOperations {
                   "createCollection",
                   "Make a collection; answers 200 if it exists with the fields that are named")
               .takes(() -> CollectionBody.TABLE)
-              .does(
-                  new Operation.Work<>(
-                      List.of(201, 200),
-                      done -> done.value().created() ? 201 : 200,
-                      () -> CollectionResponses.CHANGED,
-                      a ->
-                          changed(
-                              a,
-                              service(a)
-                                  .create(
-                                      a.call(),
-                                      name(a),
-                                      a.body(
-                                          (b, json) -> new CollectionBody(b).definition(json),
-                                          CreateCollectionRequest.class,
-                                          CollectionMessages::definition))))),
+              .returnsOneOf(
+                  List.of(201, 200),
+                  () -> List.of(CollectionResponses.CHANGED),
+                  CollectionOperations::create),
           new Operation(
                   "GET /v1/collections/{collection}",
                   Endpoint.GET_COLLECTION,
@@ -175,6 +165,17 @@ final class CollectionOperations {
               .returns(200, () -> CollectionResponses.MOVING, CollectionOperations::move));
 
   private CollectionOperations() {}
+
+  private static Reply<?> create(Arguments a) {
+    String name = name(a);
+    CollectionParams params =
+        a.body(
+            (b, json) -> new CollectionBody(b).definition(json),
+            CreateCollectionRequest.class,
+            CollectionMessages::definition);
+    var done = changed(a, service(a).create(a.call(), name, params));
+    return new Reply<>(done.value().created() ? 201 : 200, CollectionResponses.CHANGED, done);
+  }
 
   private static CollectionService service(Arguments a) {
     return a.services().collections();

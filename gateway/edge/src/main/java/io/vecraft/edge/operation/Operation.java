@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 
 /**
  * One operation: its route, its documentation, the tables of its bodies and its work. Its row in
@@ -25,16 +24,16 @@ public final class Operation {
   private Optional<Supplier<Table<?>>> request = Optional.empty();
   private boolean needsBody;
   private boolean isRead;
-  private Optional<Work<?>> work = Optional.empty();
+  private Optional<Work> work = Optional.empty();
 
-  /**
-   * @param statuses of HTTP, of which {@code status} chooses one
-   */
-  public record Work<T>(
+  /** What an operation does, with all statuses of HTTP and all tables that its replies may have. */
+  public record Work(
       List<Integer> statuses,
-      ToIntFunction<T> status,
-      Supplier<ResponseTable<T>> table,
-      Function<Arguments, T> run) {}
+      Supplier<List<ResponseTable<?>>> tables,
+      Function<Arguments, Reply<?>> run) {}
+
+  /** A result with the table that writes it. */
+  public record Reply<T>(int status, ResponseTable<T> table, T value) {}
 
   /**
    * @param route the method and the path
@@ -91,11 +90,18 @@ public final class Operation {
   }
 
   <T> Operation returns(int status, Supplier<ResponseTable<T>> table, Function<Arguments, T> run) {
-    return does(new Work<>(List.of(status), _ -> status, table, run));
+    return returnsOneOf(
+        List.of(status),
+        () -> List.of(table.get()),
+        a -> new Reply<>(status, table.get(), run.apply(a)));
   }
 
-  Operation does(Work<?> given) {
-    work = Optional.of(given);
+  /** Declares work that chooses the status or the table of its reply. */
+  Operation returnsOneOf(
+      List<Integer> statuses,
+      Supplier<List<ResponseTable<?>>> tables,
+      Function<Arguments, Reply<?>> run) {
+    work = Optional.of(new Work(statuses, tables, run));
     return this;
   }
 
@@ -139,7 +145,7 @@ public final class Operation {
     return needsBody;
   }
 
-  public Work<?> work() {
+  public Work work() {
     return work.orElseThrow();
   }
 }

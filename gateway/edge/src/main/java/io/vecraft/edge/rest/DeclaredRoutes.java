@@ -10,6 +10,7 @@ import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.operation.Arguments;
 import io.vecraft.edge.operation.Operation;
+import io.vecraft.edge.operation.Operation.Reply;
 import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
@@ -32,14 +33,15 @@ record DeclaredRoutes(Services services, Bodies bodies, OperationIds ids) {
         HttpMethod.valueOf(route[0]),
         route[1],
         operation.endpoint(),
-        (x, json) -> answer(operation.work(), new Request(x, names, json, bodies, services, ids)),
+        (x, json) ->
+            answer(
+                operation.work().run().apply(new Request(x, names, json, bodies, services, ids))),
         operation.query().toArray(String[]::new));
   }
 
-  private static <T> Answer answer(Operation.Work<T> work, Request request) {
-    T result = work.run().apply(request);
-    Answer answer = Answer.json(work.status().applyAsInt(result), work.table().get(), result);
-    return switch (result) {
+  private static <T> Answer answer(Reply<T> reply) {
+    Answer answer = Answer.json(reply.status(), reply.table(), reply.value());
+    return switch (reply.value()) {
       case Written<?> written -> answer.header(HeaderNames.SESSION_TOKEN, written.sessionToken());
       case Found<?> found ->
           Writers.withFreshness(answer, found.consistency(), found.sessionToken());

@@ -9,7 +9,7 @@ import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.body.SearchManyBody;
 import io.vecraft.edge.body.TransactionBody;
 import io.vecraft.edge.limits.Limit;
-import io.vecraft.edge.operation.Administration;
+import io.vecraft.edge.operation.DeclaredOperations;
 import io.vecraft.edge.service.Services;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class RestInterface {
 
     routes.addAll(new SystemRoutes(services.health(), services.metrics()).routes());
     var declared = new DeclaredRoutes(services, bodies, new OperationIds(routes));
-    Administration.ALL.forEach(operation -> routes.add(declared.of(operation)));
+    DeclaredOperations.ALL.forEach(operation -> routes.add(declared.of(operation)));
     return new RestService(
         List.copyOf(routes),
         services.calls(),

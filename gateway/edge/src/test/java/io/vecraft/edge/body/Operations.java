@@ -1,10 +1,12 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.operation.Administration;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.operation.DeclaredOperations;
 import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.response.LineageResponses;
 import io.vecraft.edge.response.ReadResponses;
+import io.vecraft.edge.response.ResponseTable;
 import io.vecraft.edge.response.StatusResponses;
 import io.vecraft.edge.response.WriteResponses;
 import java.util.ArrayList;
@@ -210,20 +212,34 @@ final class Operations {
     add("GET /openapi.json", "openapi", "The OpenAPI document").returns(200);
   }
 
-  private void declared() {
-    for (var row : Administration.ALL) {
-      Operation one = add(row.route(), row.id(), row.summary());
-      one.description = row.description();
-      one.request = row.request();
-      one.needsBody = row.needsBody();
-      Object form =
-          switch (row.endpoint()) {
-            // An exported document is described by the table that reads it.
-            case EXPORT_ACCESS -> IdentityBody.Parts.DOCUMENT;
-            case DELETE_TENANT -> DELETED;
-            default -> row.work().table().get();
-          };
-      row.work().statuses().forEach(status -> one.returns(status, form));
+  /** Adds the declared operations with these ids; without ids, all that are still missing. */
+  private void declared(String... ids) {
+    for (var row : DeclaredOperations.ALL) {
+      if (ids.length == 0
+          ? all.stream().noneMatch(added -> added.route.equals(row.route()))
+          : List.of(ids).contains(row.id())) {
+        Operation one = add(row.route(), row.id(), row.summary());
+        one.description = row.description();
+        one.request = row.request();
+        one.needsBody = row.needsBody();
+        Object[] forms =
+            row.work().tables().get().stream()
+                .map(table -> form(row.endpoint(), table))
+                .distinct()
+                .toArray();
+        row.work().statuses().forEach(status -> one.returns(status, forms));
+      }
     }
+  }
+
+  private static Object form(Endpoint endpoint, ResponseTable<?> table) {
+    // An exported document is described by the table that reads it.
+    if (endpoint == Endpoint.EXPORT_ACCESS) {
+      return IdentityBody.Parts.DOCUMENT;
+    }
+    return table.equals(WriteResponses.DELETED_BY_IDS)
+            || table.equals(WriteResponses.DELETED_BY_FILTER)
+        ? DELETED
+        : table;
   }
 }

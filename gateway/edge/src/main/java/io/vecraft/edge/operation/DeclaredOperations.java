@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** All declared operations, in the order of the OpenAPI document. */
-public final class Administration {
+public final class DeclaredOperations {
   public static final List<Operation> ALL =
       Stream.of(
               TenantOperations.ALL,
@@ -20,5 +20,5 @@ public final class Administration {
           .flatMap(List::stream)
           .toList();
 
-  private Administration() {}
+  private DeclaredOperations() {}
 }
