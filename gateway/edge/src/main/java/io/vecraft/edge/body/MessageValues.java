@@ -4,6 +4,7 @@ import io.vecraft.coordinator.request.Ack;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.edge.limits.Limit;
 import io.vecraft.proto.api.ConsistencyLevel;
 
 /** Reads the values that several gRPC requests have. */
@@ -13,6 +14,11 @@ public final class MessageValues {
   /** A collection's name; empty is the default one. */
   public static String collection(String name, Checks checks, String field) {
     return name.isEmpty() ? Checks.DEFAULT_COLLECTION : checks.collection(name, field);
+  }
+
+  /** The size of a page; 0 is the default one. */
+  public static int limit(int limit, Checks checks) {
+    return limit == 0 ? Checks.DEFAULT_LIMIT : checks.positive(Limit.PAGE, limit, "limit");
   }
 
   /** A packed list, copied once. */

@@ -9,6 +9,9 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.api.CountRequest;
+import io.vecraft.proto.api.GetRequest;
+import io.vecraft.proto.api.ScrollRequest;
 import io.vecraft.storage.read.Include;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +50,7 @@ public final class QueryBody {
   public record Count(Optional<Filter> filter, boolean deleteTimes, ReadParams read) {}
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Type<Integer> PAGE = Types.upTo(Limit.PAGE).orElse(Checks.DEFAULT_LIMIT);
     private static final Type<String> CURSOR =
         Type.ofText(Schemas.text(CURSOR_CHARS), (text, checks, path) -> cursor(text, path));
@@ -55,7 +58,7 @@ public final class QueryBody {
     private static final Table<Parts> READ =
         new Table<Parts>("Read").take(ReadFields.TABLE, p -> p.read);
 
-    static final Table<Parts> GET =
+    public static final Table<Parts> GET =
         READ.extended("GetRequest")
             .about("Exactly one of ids and id")
             .oneOf("ids", "id")
@@ -68,7 +71,7 @@ public final class QueryBody {
                 ABOUT_INCLUDE)
             .field("id", ID, (p, v) -> p.id = v, "The one record to read");
 
-    static final Table<Parts> SCROLL =
+    public static final Table<Parts> SCROLL =
         READ.extended("ScrollRequest")
             .example("{\"filters\": \"year >= 2020 AND NOT category = 'drafts'\", \"limit\": 100}")
             .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Lists those that match")
@@ -80,7 +83,7 @@ public final class QueryBody {
                 (p, v) -> p.include = v,
                 ABOUT_INCLUDE);
 
-    static final Table<Parts> COUNT =
+    public static final Table<Parts> COUNT =
         READ.extended("CountRequest")
             .example(
                 "{\"filters\": {\"year\": {\"$gte\": 2020}}, \"consistency_level\": \"strong\"}")
@@ -92,7 +95,7 @@ public final class QueryBody {
                 (p, v) -> p.deleteTimes = v,
                 "Also lists when records were deleted within the time-travel window; not with a filter");
 
-    static final Table<Parts> HISTORY =
+    public static final Table<Parts> HISTORY =
         READ.extended("HistoryRequest")
             .example("{\"id\": \"..\"}")
             .field("id", ID, (p, v) -> p.id = v, "The record whose versions are listed")
@@ -121,6 +124,11 @@ public final class QueryBody {
     return new Get(List.of(p.id), true, p.include, p.read);
   }
 
+  public static Get get(GetRequest request, Checks checks) {
+    var include = new Include(!request.getExcludeMetadata(), !request.getExcludeVector());
+    return new Get(checks.ids(request.getIdsList(), "ids"), false, include, new ReadParams());
+  }
+
   public History history(byte[] body) {
     Parts p = bodies.read(body, Parts.HISTORY, new Parts());
     return new History(p.id, p.limit, p.cursor, p.read);
@@ -131,9 +139,26 @@ public final class QueryBody {
     return new Scroll(p.filter, p.limit, p.cursor, p.include, p.read);
   }
 
+  public static Scroll scroll(ScrollRequest request, Checks checks) {
+    int limit = MessageValues.limit(request.getLimit(), checks);
+    return new Scroll(
+        checks.filterOfMessage(request.getFilter(), request.getFiltersMap()),
+        limit,
+        request.getCursor().isEmpty()
+            ? Optional.empty()
+            : Optional.of(cursor(request.getCursor(), "cursor")),
+        new Include(!request.getExcludeMetadata(), request.getIncludeVector()),
+        new ReadParams());
+  }
+
   public Count count(byte[] body) {
     Parts p = bodies.read(body, Parts.COUNT, new Parts());
     return new Count(p.filter, p.deleteTimes, p.read);
+  }
+
+  public static Count count(CountRequest request, Checks checks) {
+    Optional<Filter> filter = checks.filterOfMessage(request.getFilter(), request.getFiltersMap());
+    return new Count(filter, request.getDeleteTimes(), new ReadParams());
   }
 
   /** A cursor, of a length that one of ours can have. */

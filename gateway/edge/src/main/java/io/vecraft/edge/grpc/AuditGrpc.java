@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.audit.AuditScan;
+import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.lineage.AuditService;
 import io.vecraft.edge.response.LineageResponses;
@@ -21,12 +22,12 @@ import java.util.Optional;
 final class AuditGrpc extends AuditServiceGrpc.AuditServiceImplBase {
   private final GrpcRunner runner;
   private final AuditService audit;
-  private final Convert convert;
+  private final Checks checks;
 
-  AuditGrpc(GrpcRunner runner, AuditService audit, Convert convert) {
+  AuditGrpc(GrpcRunner runner, AuditService audit, Checks checks) {
     this.runner = runner;
     this.audit = audit;
-    this.convert = convert;
+    this.checks = checks;
   }
 
   @Override
@@ -35,7 +36,10 @@ final class AuditGrpc extends AuditServiceGrpc.AuditServiceImplBase {
         out,
         call -> {
           AuditService.Page page =
-              audit.page(call.call(), parameters(request), convert.limit(request.getLimit()));
+              audit.page(
+                  call.call(),
+                  parameters(request),
+                  MessageValues.limit(request.getLimit(), checks));
           var events = new LineageResponses.Events(page, Map.of());
           return fill(QueryAuditResponse.newBuilder(), AUDIT_PAGE, events).build();
         });

@@ -1,9 +1,11 @@
 package io.vecraft.edge.grpc;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.error.Warning;
 import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.edge.body.MessageValues;
@@ -12,14 +14,12 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.json.Structs;
-import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.response.Found;
 import io.vecraft.proto.api.ConsistencyInfo;
 import io.vecraft.proto.api.ConsistencyLevel;
 import io.vecraft.proto.api.ItemResult;
 import io.vecraft.proto.api.ReadOptions;
 import io.vecraft.proto.api.StoredRecord;
-import io.vecraft.proto.api.Warning;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import java.util.List;
@@ -51,7 +51,7 @@ final class Convert {
       GrpcCall call,
       T value,
       io.vecraft.coordinator.read.ConsistencyInfo info,
-      List<io.vecraft.common.error.Warning> warnings) {
+      List<Warning> warnings) {
     return new Found<>(value, info, warnings, call.token(tokens.encode(info.sessionStamp())));
   }
 
@@ -60,19 +60,13 @@ final class Convert {
     return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
-  /** The size of a page; 0 is the default one. */
-  int limit(int limit) {
-    return limit == 0 ? Checks.DEFAULT_LIMIT : checks.positive(Limit.PAGE, limit, "limit");
-  }
-
   /** A collection's name; empty is the default one. */
   String collection(String name, String field) {
     return MessageValues.collection(name, checks, field);
   }
 
   /** How to read, from message and headers; the message wins. */
-  ReadParams read(ReadOptions options, RequestHeaders headers) {
-    var read = new ReadParams();
+  static ReadParams read(ReadOptions options, RequestHeaders headers, ReadParams read) {
     MessageValues.level(options.getConsistencyLevel(), read);
     MessageValues.staleness(options.getMaxStalenessMs(), read);
     read.minRequiredStamp(
@@ -147,15 +141,21 @@ final class Convert {
     return field.equals(CheckedFilter.FIELD) && !sql.isEmpty() ? "filter" : field;
   }
 
-  static List<Warning> warnings(List<io.vecraft.common.error.Warning> warnings, String sql) {
+  /** The warnings, of which those about the filter name its field in the message. */
+  static List<Warning> named(List<Warning> warnings, String sql) {
+    return Lists.transform(
+        warnings, w -> new Warning(w.code(), filterField(w.field(), sql), w.message()));
+  }
+
+  static List<io.vecraft.proto.api.Warning> warnings(List<Warning> warnings, String sql) {
     if (warnings.isEmpty()) {
       return List.of();
     }
-    return warnings.stream()
+    return named(warnings, sql).stream()
         .map(w ->
-            Warning.newBuilder()
+            io.vecraft.proto.api.Warning.newBuilder()
                 .setCode(w.code())
-                .setField(filterField(w.field(), sql))
+                .setField(w.field())
                 .setMessage(w.message())
                 .build())
         .toList();

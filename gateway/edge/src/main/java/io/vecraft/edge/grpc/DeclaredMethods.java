@@ -7,6 +7,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.common.error.Warning;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.MessageValues;
@@ -22,12 +23,14 @@ import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.ReadOptions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Serves the declared operations over gRPC. */
 record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
@@ -135,8 +138,22 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
     }
 
     @Override
-    public ReadParams read() {
-      return convert.read((ReadOptions) value("read").orElseThrow(), grpc.headers());
+    public ReadParams read(ReadParams ofBody) {
+      return Convert.read((ReadOptions) value("read").orElseThrow(), grpc.headers(), ofBody);
+    }
+
+    @Override
+    public <T> T filtered(Supplier<T> work) {
+      return Convert.filtered(sql(), work);
+    }
+
+    @Override
+    public List<Warning> named(List<Warning> warnings) {
+      return warnings.isEmpty() ? warnings : Convert.named(warnings, sql());
+    }
+
+    private String sql() {
+      return (String) value("filter").orElse("");
     }
 
     /** A method has its full name and the last part of it, in any case. */
@@ -157,7 +174,7 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
 
     @Override
     public int limit() {
-      return convert.limit((int) value("limit").orElseThrow());
+      return MessageValues.limit((int) value("limit").orElseThrow(), services.checks());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.vecraft.edge.grpc;
 import io.vecraft.edge.body.EvaluateBody;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.search.Evaluation;
@@ -22,7 +23,8 @@ record EvaluateGrpc(Convert convert, Services services) {
   EvaluateResponse evaluate(GrpcCall grpc, EvaluateRequest request) {
     String collection = convert.collection(request.getCollection(), "collection");
     var params =
-        new EvaluationParams(convert.read(request.getRead(), grpc.headers()), this::search);
+        new EvaluationParams(
+            Convert.read(request.getRead(), grpc.headers(), new ReadParams()), this::search);
     if (request.getK() != 0) {
       params.k(convert.checks().positive(Limit.K, request.getK(), "k"));
     }

@@ -2,24 +2,16 @@ package io.vecraft.edge.grpc;
 
 import static io.vecraft.edge.grpc.ResponseMessages.fill;
 import static io.vecraft.edge.response.LineageResponses.TAILED;
-import static io.vecraft.edge.response.ReadResponses.HISTORY;
 
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.lineage.Lineage;
-import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.edge.body.MessageValues;
-import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.lineage.Journals;
-import io.vecraft.edge.read.Reads;
-import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.DecidedRecord;
-import io.vecraft.proto.api.HistoryRequest;
-import io.vecraft.proto.api.HistoryResponse;
 import io.vecraft.proto.api.LineageServiceGrpc;
 import io.vecraft.proto.api.TailRequest;
-import java.util.Map;
 import java.util.Optional;
 
 /** The methods of {@code LineageService} that are no declared operations. */
@@ -29,33 +21,11 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   private final GrpcRunner runner;
   private final Convert convert;
   private final Journals journals;
-  private final Reads reads;
 
   LineageGrpc(GrpcRunner runner, Convert convert, Services services) {
     this.runner = runner;
     this.convert = convert;
     this.journals = services.journals();
-    this.reads = services.reads();
-  }
-
-  @Override
-  public void history(HistoryRequest request, StreamObserver<HistoryResponse> out) {
-    runner.read(
-        out,
-        call -> {
-          HistoryAnswer answer =
-              reads.history(
-                  call.call().inSession(convert.token(request.getRead().getSessionToken())),
-                  convert.collection(request.getCollection(), "collection"),
-                  convert.checks().id(request.getId(), "id"),
-                  convert.limit(request.getLimit()),
-                  Convert.given(request.getCursor()).map(text -> QueryBody.cursor(text, "cursor")),
-                  convert.read(request.getRead(), call.headers()));
-          var history = new ReadResponses.History(request.getId(), answer, Map.of());
-          var found = convert.found(call, history, answer.consistency(), answer.warnings());
-          return fill(HistoryResponse.newBuilder(), HISTORY, found, request.getMetadataAsJson())
-              .build();
-        });
   }
 
   @Override

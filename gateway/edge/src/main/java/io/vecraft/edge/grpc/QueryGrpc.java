@@ -57,7 +57,7 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
       throw Checks.invalid("at least one query is needed", "queries");
     }
     QueryParams params = new TreeBody(bodies()).read(MessageJson.of(request, "queries"::equals));
-    ReadParams read = convert.read(request.getRead(), grpc.headers());
+    ReadParams read = Convert.read(request.getRead(), grpc.headers(), new ReadParams());
     read.standby(request.getStandby());
     Call call = grpc.call().inSession(convert.token(request.getRead().getSessionToken()));
     Pages answer = services.queries().run(call, collection, params, read);

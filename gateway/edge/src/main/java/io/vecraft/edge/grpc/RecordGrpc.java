@@ -1,9 +1,6 @@
 package io.vecraft.edge.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.vecraft.coordinator.read.CountAnswer;
-import io.vecraft.coordinator.read.GetAnswer;
-import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.request.Ack;
 import io.vecraft.coordinator.request.Condition;
 import io.vecraft.coordinator.request.FilterAnswer;
@@ -11,39 +8,27 @@ import io.vecraft.coordinator.request.ItemResult.Outcome;
 import io.vecraft.coordinator.request.WriteAnswer;
 import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.body.MessageValues;
-import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordMessages;
 import io.vecraft.edge.body.VectorMessages;
-import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.limits.Limit;
-import io.vecraft.edge.read.Reads;
 import io.vecraft.edge.write.RecordParams;
 import io.vecraft.edge.write.Writes;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
-import io.vecraft.proto.api.CountRequest;
-import io.vecraft.proto.api.CountResponse;
 import io.vecraft.proto.api.DeleteManyRequest;
 import io.vecraft.proto.api.DeleteManyResponse;
 import io.vecraft.proto.api.DeleteRequest;
-import io.vecraft.proto.api.GetRequest;
-import io.vecraft.proto.api.GetResponse;
 import io.vecraft.proto.api.InsertRequest;
 import io.vecraft.proto.api.PatchManyRequest;
 import io.vecraft.proto.api.PatchManyResponse;
 import io.vecraft.proto.api.PatchRequest;
-import io.vecraft.proto.api.ReadOptions;
 import io.vecraft.proto.api.Record;
 import io.vecraft.proto.api.RecordServiceGrpc;
-import io.vecraft.proto.api.ScrollRequest;
-import io.vecraft.proto.api.ScrollResponse;
 import io.vecraft.proto.api.UpsertRequest;
 import io.vecraft.proto.api.WriteBatchRequest;
 import io.vecraft.proto.api.WriteBatchResponse;
 import io.vecraft.proto.api.WriteResponse;
 import io.vecraft.proto.api.WriteResult;
-import io.vecraft.storage.read.Include;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,13 +39,11 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   private final GrpcRunner runner;
   private final Convert convert;
   private final Writes writes;
-  private final Reads reads;
 
-  RecordGrpc(GrpcRunner runner, Convert convert, Writes writes, Reads reads) {
+  RecordGrpc(GrpcRunner runner, Convert convert, Writes writes) {
     this.runner = runner;
     this.convert = convert;
     this.writes = writes;
-    this.reads = reads;
   }
 
   @Override
@@ -275,107 +258,5 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   @Override
   public void writeBatch(WriteBatchRequest request, StreamObserver<WriteBatchResponse> out) {
     runner.write(out, call -> new BatchMessages(convert).write(call, writes, request));
-  }
-
-  private Call session(GrpcCall call, ReadOptions read) {
-    return call.call().inSession(convert.token(read.getSessionToken()));
-  }
-
-  @Override
-  public void get(GetRequest request, StreamObserver<GetResponse> out) {
-    runner.read(
-        out,
-        call -> {
-          var include = new Include(!request.getExcludeMetadata(), !request.getExcludeVector());
-          GetAnswer answer =
-              reads.get(
-                  session(call, request.getRead()),
-                  convert.collection(request.getCollection(), "collection"),
-                  convert.checks().ids(request.getIdsList(), "ids"),
-                  include,
-                  convert.read(request.getRead(), call.headers()));
-          var response =
-              GetResponse.newBuilder()
-                  .addAllMissing(answer.missing())
-                  .addAllWarnings(Convert.warnings(answer.warnings(), ""));
-          answer
-              .records()
-              .forEach(r ->
-                  response.addRecords(Convert.stored(r, include, request.getMetadataAsJson())));
-          return response
-              .setConsistencyInfo(Convert.consistency(answer.consistency()))
-              .setSessionToken(token(call, answer.consistency()))
-              .build();
-        });
-  }
-
-  private String token(GrpcCall call, io.vecraft.coordinator.read.ConsistencyInfo info) {
-    return call.token(convert.tokens().encode(info.sessionStamp()));
-  }
-
-  @Override
-  public void scroll(ScrollRequest request, StreamObserver<ScrollResponse> out) {
-    runner.read(
-        out,
-        call -> {
-          var include = new Include(!request.getExcludeMetadata(), request.getIncludeVector());
-          int limit =
-              request.getLimit() == 0
-                  ? Checks.DEFAULT_LIMIT
-                  : convert.checks().positive(Limit.PAGE, request.getLimit(), "limit");
-          ScrollAnswer answer =
-              Convert.filtered(
-                  request.getFilter(),
-                  () ->
-                      reads.scroll(
-                          session(call, request.getRead()),
-                          convert.collection(request.getCollection(), "collection"),
-                          convert
-                              .checks()
-                              .filterOfMessage(request.getFilter(), request.getFiltersMap()),
-                          limit,
-                          request.getCursor().isEmpty()
-                              ? Optional.empty()
-                              : Optional.of(QueryBody.cursor(request.getCursor(), "cursor")),
-                          include,
-                          convert.read(request.getRead(), call.headers())));
-          var response = ScrollResponse.newBuilder().setCursor(answer.cursor().orElse(""));
-          answer
-              .records()
-              .forEach(r ->
-                  response.addRecords(Convert.stored(r, include, request.getMetadataAsJson())));
-          return response
-              .setConsistencyInfo(Convert.consistency(answer.consistency()))
-              .addAllWarnings(Convert.warnings(answer.warnings(), request.getFilter()))
-              .setSessionToken(token(call, answer.consistency()))
-              .build();
-        });
-  }
-
-  @Override
-  public void count(CountRequest request, StreamObserver<CountResponse> out) {
-    runner.read(
-        out,
-        call -> {
-          CountAnswer answer =
-              Convert.filtered(
-                  request.getFilter(),
-                  () ->
-                      reads.count(
-                          session(call, request.getRead()),
-                          convert.collection(request.getCollection(), "collection"),
-                          convert
-                              .checks()
-                              .filterOfMessage(request.getFilter(), request.getFiltersMap()),
-                          request.getDeleteTimes(),
-                          convert.read(request.getRead(), call.headers())));
-          return CountResponse.newBuilder()
-              .addAllDeleteTimes(answer.deleteTimes())
-              .setCount(answer.count())
-              .setConsistencyInfo(Convert.consistency(answer.consistency()))
-              .addAllWarnings(Convert.warnings(answer.warnings(), request.getFilter()))
-              .setSessionToken(token(call, answer.consistency()))
-              .build();
-        });
   }
 }

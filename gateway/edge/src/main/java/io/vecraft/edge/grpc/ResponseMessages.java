@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.json.Structs;
+import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.ResponseTable;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,8 @@ final class ResponseMessages {
       case Map<?, ?> object -> setAll(message.newBuilderForField(field), object).build();
       case byte[] json -> struct ? Structs.struct(json) : Convert.json(json).toStringUtf8();
       case String json when struct -> Structs.struct(json.getBytes(UTF_8));
+      case ReadResponses.Shown(var record, var include) ->
+          Convert.stored(record, include, metadataAsJson);
       case ConsistencyInfo info -> Convert.consistency(info);
       default -> DefinitionField.typed(value, field);
     };

@@ -1,16 +1,21 @@
 package io.vecraft.edge.operation;
 
 import com.google.protobuf.Message;
+import io.vecraft.common.error.Warning;
+import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
+import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 
 /** The request of an {@link Operation}, in whichever protocol it came. For one thread. */
 public interface Arguments {
@@ -44,7 +49,12 @@ public interface Arguments {
   long number(String name);
 
   /** How fresh a read has to be. */
-  ReadParams read();
+  default ReadParams read() {
+    return read(new ReadParams());
+  }
+
+  /** Completes what a body says about freshness from the rest of the request; returns it. */
+  ReadParams read(ReadParams ofBody);
 
   /** Finds a call by the name that it has in the protocol of this request. */
   Optional<Endpoint> endpointNamed(String name);
@@ -70,5 +80,21 @@ public interface Arguments {
   default <T> Written<T> written(T value, long stamp) {
     return new Written<>(
         value, call(), stamp, services().tokens().encode(Math.max(stamp, call().sessionStamp())));
+  }
+
+  /** The result of a read, with the token that continues its session. */
+  default <T> Found<T> found(T value, ConsistencyInfo info, List<Warning> warnings) {
+    return new Found<>(
+        value, info, named(warnings), services().tokens().encode(info.sessionStamp()));
+  }
+
+  /** Runs work whose errors about a filter are to name the field that has it in this request. */
+  default <T> T filtered(Supplier<T> work) {
+    return work.get();
+  }
+
+  /** The warnings, of which those about a filter name the field that has it in this request. */
+  default List<Warning> named(List<Warning> warnings) {
+    return warnings;
   }
 }

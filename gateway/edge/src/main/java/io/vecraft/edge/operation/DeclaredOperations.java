@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 public final class DeclaredOperations {
   public static final List<Operation> ALL =
       Stream.of(
+              RecordOperations.ALL,
               TenantOperations.ALL,
               CollectionOperations.ALL,
               ErasureOperations.ALL,
@@ -16,7 +17,8 @@ public final class DeclaredOperations {
               ArchiveOperations.ALL,
               CredentialOperations.ALL,
               CallerOperations.ALL,
-              LineageOperations.ALL)
+              LineageOperations.ALL,
+              List.of(RecordOperations.CHECKSUMS))
           .flatMap(List::stream)
           .toList();
 

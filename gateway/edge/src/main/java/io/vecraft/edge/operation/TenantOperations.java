@@ -35,8 +35,7 @@ final class TenantOperations {
         a.services()
             .reads()
             .tenants(a.call(), a.collectionOrDefault(), limit, a.text("cursor"), a.read());
-    String token = a.services().tokens().encode(answer.consistency().sessionStamp());
-    return new Found<>(answer, answer.consistency(), answer.warnings(), token);
+    return a.found(answer, answer.consistency(), answer.warnings());
   }
 
   private static Written<FilterAnswer> delete(Arguments a) {

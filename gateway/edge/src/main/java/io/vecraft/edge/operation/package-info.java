@@ -1,6 +1,6 @@
 /**
- * The operations on everything but records, each declared once for REST, gRPC and the OpenAPI
- * document.
+ * The operations other than searches, upserts and streams, each declared once for REST, gRPC and
+ * the OpenAPI document.
  */
 @NullMarked
 package io.vecraft.edge.operation;

@@ -252,14 +252,14 @@ public final class CollectionResponses {
           .field("agree", BOOL, ChecksumAnswer.Shard::agree)
           .field("replicas", list(REPLICA_SUM), ChecksumAnswer.Shard::replicas);
 
-  public static final ResponseTable<ChecksumAnswer> CHECKSUMS =
-      new ResponseTable<ChecksumAnswer>("Checksums")
+  public static final ResponseTable<Found<ChecksumAnswer>> CHECKSUMS =
+      new ResponseTable<Found<ChecksumAnswer>>("Checksums")
           .field(
               "agree",
               BOOL.about("whether the replicas of every shard agree"),
-              sums -> sums.shards().stream().allMatch(ChecksumAnswer.Shard::agree))
-          .field("shards", list(SHARD_SUMS), ChecksumAnswer::shards)
-          .field("consistency_info", Found.CONSISTENCY, ChecksumAnswer::consistency);
+              sums -> sums.value().shards().stream().allMatch(ChecksumAnswer.Shard::agree))
+          .field("shards", list(SHARD_SUMS), sums -> sums.value().shards())
+          .field("consistency_info", Found.CONSISTENCY, Found::consistency);
 
   private CollectionResponses() {}
 

@@ -50,6 +50,11 @@ public record Format<V>(
     return new Format<>(other, json, plain);
   }
 
+  /** With another plain value, which gRPC converts by hand because there may be many of them. */
+  Format<V> plainAs(Function<V, Object> value) {
+    return new Format<>(schema, json, value);
+  }
+
   /** The format of values that are converted first. */
   <W> Format<W> from(Function<W, V> converted) {
     return new Format<>(

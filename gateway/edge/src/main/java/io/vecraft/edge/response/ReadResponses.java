@@ -94,31 +94,39 @@ public final class ReadResponses {
           .when(s -> s.include.metadata())
           .field("version", STAMP, s -> s.record.version());
 
-  public static final ResponseTable<Found<Shown>> ONE = Found.table("GetOneAnswer", RECORD);
+  private static final Format<List<Shown>> RECORDS = list(Formats.object(RECORD).plainAs(s -> s));
+
+  public static final ResponseTable<Found<Shown>> ONE =
+      Found.table("GetOneAnswer", RECORD).buffer(found -> buffer(List.of(found.value().record)));
 
   /** Released clients may rely on the field {@code vector} in this response. */
   public static final ResponseTable<Found<RecordView>> WHOLE =
       Found.table(
-          "RecordAnswer",
-          new ResponseTable<RecordView>()
-              .field("vector", VECTOR_OR_NONE, RecordView::vector)
-              .when(record -> record.vector().length == 0)
-              .include(RECORD, record -> new Shown(record, Include.ALL))
-              .always("vector", "metadata"));
+              "RecordAnswer",
+              new ResponseTable<RecordView>()
+                  .field("vector", VECTOR_OR_NONE, RecordView::vector)
+                  .when(record -> record.vector().length == 0)
+                  .include(RECORD, record -> new Shown(record, Include.ALL))
+                  .always("vector", "metadata"))
+          .buffer(found -> buffer(List.of(found.value())));
 
   public static final ResponseTable<Found<Page>> BY_IDS =
       Found.table(
-          "GetAnswer",
-          new ResponseTable<Page>()
-              .field("vectors", list(RECORD), Page::shown)
-              .field("missing", list(ID), Page::missing));
+              "GetAnswer",
+              new ResponseTable<Page>()
+                  .field("vectors", RECORDS, Page::shown)
+                  .inMessage("records")
+                  .field("missing", list(ID), Page::missing))
+          .buffer(found -> buffer(found.value().records));
 
   public static final ResponseTable<Found<Page>> SCROLLED =
       Found.table(
-          "ScrollAnswer",
-          new ResponseTable<Page>()
-              .field("vectors", list(RECORD), Page::shown)
-              .optional("cursor", SOME_TEXT.about("Absent on the last page"), Page::cursor));
+              "ScrollAnswer",
+              new ResponseTable<Page>()
+                  .field("vectors", RECORDS, Page::shown)
+                  .inMessage("records")
+                  .optional("cursor", SOME_TEXT.about("Absent on the last page"), Page::cursor))
+          .buffer(found -> buffer(found.value().records));
 
   public static final ResponseTable<Found<Counted>> COUNTED =
       Found.table(
@@ -221,7 +229,7 @@ public final class ReadResponses {
   private ReadResponses() {}
 
   /** A buffer of about the size that the records need; one that grows copies them several times. */
-  public static JsonOut buffer(List<RecordView> records) {
+  private static JsonOut buffer(List<RecordView> records) {
     long size = ANSWER_BYTES;
     for (RecordView record : records) {
       size +=

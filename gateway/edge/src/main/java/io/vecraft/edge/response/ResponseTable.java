@@ -32,6 +32,7 @@ public final class ResponseTable<T> {
   private final Map<String, Function<T, Object>> messageFields = new HashMap<>();
   private final Set<String> alwaysPresent = new LinkedHashSet<>();
   private Map<String, Object> keywords = Map.of();
+  private Function<T, JsonOut> buffer = _ -> JsonOut.ofAnswer();
 
   /** When a row is written. */
   private enum Presence {
@@ -178,6 +179,12 @@ public final class ResponseTable<T> {
     return this;
   }
 
+  /** Chooses the buffer into which {@link #json} writes. */
+  ResponseTable<T> buffer(Function<T, JsonOut> chosen) {
+    buffer = chosen;
+    return this;
+  }
+
   /** The name of its schema in the OpenAPI document; empty if it has none. */
   public String name() {
     return name;
@@ -190,7 +197,7 @@ public final class ResponseTable<T> {
   }
 
   public JsonOut json(T source) {
-    return write(JsonOut.ofAnswer(), source);
+    return write(buffer.apply(source), source);
   }
 
   private void writeFields(JsonOut out, T source) {

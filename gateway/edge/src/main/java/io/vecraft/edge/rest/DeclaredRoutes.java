@@ -93,8 +93,8 @@ record DeclaredRoutes(Services services, Bodies bodies, OperationIds ids) {
     }
 
     @Override
-    public ReadParams read() {
-      return exchange.read();
+    public ReadParams read(ReadParams ofBody) {
+      return exchange.read(ofBody);
     }
 
     @Override

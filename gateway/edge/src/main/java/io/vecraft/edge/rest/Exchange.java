@@ -99,12 +99,6 @@ public record Exchange(
     throw Checks.invalid("a whole number, 0 or more, is needed", name);
   }
 
-  /** A reading as headers and query ask for it. */
-  ReadParams read() {
-    var read = new ReadParams();
-    return read(read);
-  }
-
   /** A reading as the body asks for it, completed from headers and query. */
   ReadParams read(ReadParams read) {
     queryText("as_of").ifPresent(text -> read.asOf(StampText.parse(text, "as_of")));

@@ -1,15 +1,9 @@
 package io.vecraft.edge.rest;
 
 import static com.linecorp.armeria.common.HttpMethod.DELETE;
-import static com.linecorp.armeria.common.HttpMethod.GET;
 import static com.linecorp.armeria.common.HttpMethod.PATCH;
 import static com.linecorp.armeria.common.HttpMethod.POST;
 
-import io.vecraft.coordinator.read.ChecksumAnswer;
-import io.vecraft.coordinator.read.CountAnswer;
-import io.vecraft.coordinator.read.GetAnswer;
-import io.vecraft.coordinator.read.HistoryAnswer;
-import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.request.Ack;
 import io.vecraft.coordinator.request.BatchAnswer;
 import io.vecraft.coordinator.request.ItemResult;
@@ -18,79 +12,50 @@ import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.DeleteBody;
-import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.TransactionBody;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.StampText;
-import io.vecraft.edge.identity.Callers;
 import io.vecraft.edge.json.JsonOut;
-import io.vecraft.edge.read.Reads;
-import io.vecraft.edge.response.CollectionResponses;
-import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.ResponseTable;
 import io.vecraft.edge.response.WriteResponses;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
 import io.vecraft.edge.write.Writes;
 import io.vecraft.index.filter.Filter;
-import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.VersionView;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Records: written, read, scrolled, counted, deleted; and transactions. */
+/** Records: written and deleted; and transactions. */
 final class RecordRoutes {
   private static final String VECTORS = "/v1/collections/{collection}/vectors";
   private static final String VECTOR = VECTORS + "/{id}";
 
   private final Bodies bodies;
   private final Writes writes;
-  private final Reads reads;
   private final Checks checks;
-  private final Callers callers;
   private final Writers writers;
 
   /** The readers of the bodies. */
   record Bodies(
-      RecordBody record,
-      QueryBody query,
-      DeleteBody delete,
-      BatchBody batch,
-      TransactionBody transaction) {}
+      RecordBody record, DeleteBody delete, BatchBody batch, TransactionBody transaction) {}
 
   RecordRoutes(Bodies bodies, Services services, Writers writers) {
     this.bodies = bodies;
     this.writes = services.writes();
-    this.reads = services.reads();
     this.checks = services.checks();
-    this.callers = services.callers();
     this.writers = writers;
   }
 
   List<Route> routes() {
     return List.of(
-        Route.of(
-            GET,
-            "/v1/collections/{collection}/checksums",
-            Endpoint.CHECKSUMS,
-            this::checksums,
-            "as_of"),
         Route.of(POST, "/v1/vectors", Endpoint.UPSERT, this::insert),
         Route.of(POST, VECTORS, Endpoint.UPSERT, this::upsert),
-        Route.of(GET, VECTOR, Endpoint.GET_RECORDS, this::one, "as_of"),
         Route.of(PATCH, VECTOR, Endpoint.PATCH_RECORD, this::patch),
         Route.of(DELETE, VECTOR, Endpoint.DELETE_RECORDS, this::deleteOne, "if_version", "ack"),
-        Route.of(GET, VECTOR + "/history", Endpoint.HISTORY, this::history, "limit", "cursor"),
-        Route.of(POST, VECTORS + "/get", Endpoint.GET_RECORDS, this::get, "as_of"),
         Route.of(POST, VECTORS + "/patch", Endpoint.PATCH_RECORD, this::patchOne),
         Route.of(POST, VECTORS + "/delete", Endpoint.DELETE_RECORDS, this::delete),
         Route.of(POST, VECTORS + "/batch", Endpoint.WRITE_BATCH, this::batch),
-        Route.of(POST, VECTORS + "/history", Endpoint.HISTORY, this::historyOf),
-        Route.of(POST, VECTORS + "/scroll", Endpoint.SCROLL, this::scroll, "as_of"),
-        Route.of(POST, VECTORS + "/count", Endpoint.COUNT, this::count, "as_of"),
         Route.of(POST, "/v1/transactions", Endpoint.TRANSACTION, this::transaction));
   }
 
@@ -119,114 +84,6 @@ final class RecordRoutes {
       Exchange x, ResponseTable<Written<List<ItemResult>>> table, WriteAnswer answer) {
     var result = writers.result(x, answer.results(), answer.stamp(), answer.sessionStamp());
     return Writers.written(200, new JsonOut(128 + 80 * answer.results().size()), table, result);
-  }
-
-  private Answer one(Exchange x, byte[] body) {
-    GetAnswer answer = reads.one(x.call(), collection(x), id(x), Include.ALL, x.read());
-    return writers.read(
-        ReadResponses.buffer(answer.records()),
-        ReadResponses.WHOLE,
-        answer.records().getFirst(),
-        answer.consistency(),
-        answer.warnings());
-  }
-
-  private Answer get(Exchange x, byte[] body) {
-    String collection = collection(x);
-    QueryBody.Get params = bodies.query().get(body);
-    if (params.single()) {
-      GetAnswer answer =
-          reads.one(
-              x.call(),
-              collection,
-              params.ids().getFirst(),
-              params.include(),
-              x.read(params.read()));
-      var record = new ReadResponses.Shown(answer.records().getFirst(), params.include());
-      return writers.read(
-          ReadResponses.buffer(answer.records()),
-          ReadResponses.ONE,
-          record,
-          answer.consistency(),
-          answer.warnings());
-    }
-    GetAnswer answer =
-        reads.get(x.call(), collection, params.ids(), params.include(), x.read(params.read()));
-    var page =
-        new ReadResponses.Page(
-            answer.records(), params.include(), answer.missing(), Optional.empty());
-    return writers.read(
-        ReadResponses.buffer(answer.records()),
-        ReadResponses.BY_IDS,
-        page,
-        answer.consistency(),
-        answer.warnings());
-  }
-
-  private Answer scroll(Exchange x, byte[] body) {
-    String collection = collection(x);
-    QueryBody.Scroll params = bodies.query().scroll(body);
-    ScrollAnswer answer =
-        reads.scroll(
-            x.call(),
-            collection,
-            params.filter(),
-            params.limit(),
-            params.cursor(),
-            params.include(),
-            x.read(params.read()));
-    var page =
-        new ReadResponses.Page(answer.records(), params.include(), List.of(), answer.cursor());
-    return writers.read(
-        ReadResponses.buffer(answer.records()),
-        ReadResponses.SCROLLED,
-        page,
-        answer.consistency(),
-        answer.warnings());
-  }
-
-  private Answer count(Exchange x, byte[] body) {
-    String collection = collection(x);
-    QueryBody.Count params = bodies.query().count(body);
-    CountAnswer answer =
-        reads.count(
-            x.call(), collection, params.filter(), params.deleteTimes(), x.read(params.read()));
-    var counted =
-        new ReadResponses.Counted(
-            answer.count(),
-            params.deleteTimes() ? Optional.of(answer.deleteTimes()) : Optional.empty());
-    return writers.read(
-        new JsonOut(), ReadResponses.COUNTED, counted, answer.consistency(), answer.warnings());
-  }
-
-  private Answer history(Exchange x, byte[] body) {
-    String collection = collection(x);
-    String id = id(x);
-    int limit = x.limit(checks);
-    var cursor = x.queryText("cursor").map(c -> QueryBody.cursor(c, "cursor"));
-    return history(x, collection, new QueryBody.History(id, limit, cursor, x.read()));
-  }
-
-  private Answer historyOf(Exchange x, byte[] body) {
-    String collection = collection(x);
-    QueryBody.History params = bodies.query().history(body);
-    x.read(params.read());
-    return history(x, collection, params);
-  }
-
-  private Answer history(Exchange x, String collection, QueryBody.History params) {
-    HistoryAnswer answer =
-        reads.history(
-            x.call(), collection, params.id(), params.limit(), params.cursor(), params.read());
-    Map<String, String> names =
-        callers.names(x.call()).of(answer.versions().stream().map(VersionView::principal));
-    var history = new ReadResponses.History(params.id(), answer, names);
-    return writers.read(
-        JsonOut.ofAnswer(),
-        ReadResponses.HISTORY,
-        history,
-        answer.consistency(),
-        answer.warnings());
   }
 
   private Answer patch(Exchange x, byte[] body) {
@@ -305,10 +162,5 @@ final class RecordRoutes {
             .toList();
     var result = writers.result(x, items, answer.stamp(), answer.sessionStamp());
     return Writers.written(200, new JsonOut(), WriteResponses.COMMITTED, result);
-  }
-
-  private Answer checksums(Exchange x, byte[] body) {
-    ChecksumAnswer answer = reads.checksums(x.call(), collection(x), x.read());
-    return writers.read(CollectionResponses.CHECKSUMS.json(answer), answer.consistency());
   }
 }

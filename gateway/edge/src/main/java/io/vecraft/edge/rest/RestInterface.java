@@ -3,7 +3,6 @@ package io.vecraft.edge.rest;
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.DeleteBody;
-import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.body.SearchManyBody;
@@ -41,7 +40,6 @@ public final class RestInterface {
         new RecordRoutes(
                 new RecordRoutes.Bodies(
                     new RecordBody(bodies),
-                    new QueryBody(bodies),
                     new DeleteBody(bodies),
                     new BatchBody(bodies),
                     new TransactionBody(bodies)),

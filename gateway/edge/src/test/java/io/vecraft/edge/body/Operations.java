@@ -2,7 +2,6 @@ package io.vecraft.edge.body;
 
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.operation.DeclaredOperations;
-import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.response.LineageResponses;
 import io.vecraft.edge.response.ReadResponses;
@@ -80,8 +79,6 @@ final class Operations {
     var operations = new Operations();
     operations.records();
     operations.declared();
-    operations.collections();
-
     operations.journal();
     operations.cluster();
 
@@ -121,29 +118,12 @@ final class Operations {
     add("POST .../vectors", "upsert", "Write records")
         .takes(RecordBody.Parts.BATCH)
         .returns(200, WriteResponses.UPSERTED);
-    add("GET .../vectors/{id}", "get", "One record").returns(200, ReadResponses.WHOLE);
+    declared("get");
     add("PATCH .../vectors/{id}", "patch", "Change the metadata of a record")
         .takes(RecordBody.Parts.PATCH)
         .returns(200, WriteResponses.ONE);
     add("DELETE .../vectors/{id}", "delete", "Delete a record").returns(200, WriteResponses.ONE);
-    add(
-            "GET .../vectors/{id}/history",
-            "history",
-            "Versions of a record that the journal still has, newest first")
-        .returns(200, ReadResponses.HISTORY);
-    add(
-            "POST .../vectors/get",
-            "getMany",
-            "Records by id; with id instead of ids the answer is that of GET .../vectors/{id}")
-        .takes(QueryBody.Parts.GET)
-        .returns(200, ReadResponses.BY_IDS, ReadResponses.ONE);
-    add(
-            "POST .../vectors/history",
-            "historyOf",
-            "Versions of a record that the journal still has, newest first; for ids that a"
-                + " path cannot carry")
-        .takes(QueryBody.Parts.HISTORY)
-        .returns(200, ReadResponses.HISTORY);
+    declared("history", "getMany", "historyOf");
     add(
             "POST .../vectors/delete",
             "deleteMany",
@@ -161,25 +141,10 @@ final class Operations {
     add("POST .../vectors/batch", "writeBatch", "Apply upserts, patches and deletes in order")
         .takes(BatchBody.Parts.TABLE)
         .returns(200, WriteResponses.BATCH);
-    add("POST .../vectors/scroll", "scroll", "Every record of one instant, page by page")
-        .takes(QueryBody.Parts.SCROLL)
-        .returns(200, ReadResponses.SCROLLED);
-    add("POST .../vectors/count", "count", "How many records match")
-        .takes(QueryBody.Parts.COUNT)
-        .returns(200, ReadResponses.COUNTED);
-
+    declared("scroll", "count");
     add("POST /v1/transactions", "commit", "All or nothing, visible at one instant")
         .takes(TransactionBody.Parts.TABLE)
         .returns(200, WriteResponses.COMMITTED);
-  }
-
-  private void collections() {
-    add("GET .../checksums", "checksums", "Checksums of all replicas at one timestamp")
-        .about(
-            "Waits until every replica has reached the stamp and reads every record of each,"
-                + " so it is for checks, not for clients. Replicas of a shard that agree have the"
-                + " same checksum of ids, versions, metadata and vectors.")
-        .returns(200, CollectionResponses.CHECKSUMS);
   }
 
   private void journal() {
