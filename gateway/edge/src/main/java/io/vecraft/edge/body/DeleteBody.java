@@ -6,11 +6,14 @@ import static io.vecraft.edge.body.Types.ID;
 import static io.vecraft.edge.body.Types.IDS;
 import static io.vecraft.edge.body.Types.VERSION;
 
+import com.google.common.primitives.Booleans;
 import io.vecraft.coordinator.request.Ack;
 import io.vecraft.coordinator.request.Condition;
 import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.api.DeleteManyRequest;
+import io.vecraft.proto.api.DeleteRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,8 +38,8 @@ public final class DeleteBody {
   }
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
-    static final Table<Parts> TABLE =
+  public static final class Parts {
+    public static final Table<Parts> TABLE =
         new Table<Parts>("DeleteRequest")
             .about("One of id, ids and filters; if_version goes with id")
             .oneOf("id", "ids", "filters")
@@ -75,10 +78,32 @@ public final class DeleteBody {
     }
     List<String> wanted =
         p.ids.orElseThrow(() -> Checks.invalid("id, ids or filters are needed", "ids"));
+    return ids(wanted, p.ack, bodies.checks());
+  }
+
+  public static Delete.One one(DeleteRequest request, Checks checks) {
+    return new Delete.One(
+        RecordMessages.delete(request.getId(), request.getIfVersion(), checks, ""),
+        MessageValues.ack(request.getAck()));
+  }
+
+  public static Delete many(DeleteManyRequest request, Checks checks) {
+    Ack ack = MessageValues.ack(request.getAck());
+    Optional<Filter> filter = checks.filterOfMessage(request.getFilter(), request.getFiltersMap());
+    boolean byIds = request.getIdsCount() > 0;
+    if (Booleans.countTrue(byIds, filter.isPresent(), request.getAll()) != 1) {
+      throw Checks.invalid("exactly one of ids, a filter, and all is needed", "ids");
+    }
+    return byIds
+        ? ids(request.getIdsList(), ack, checks)
+        : new Delete.Matching(filter.orElse(new Filter.And(List.of())), ack);
+  }
+
+  private static Delete ids(List<String> ids, Ack ack, Checks checks) {
     return new Delete.Ids(
-        bodies.checks().ids(wanted, "ids").stream()
+        checks.ids(ids, "ids").stream()
             .map(id -> new WriteItem.Delete(id, Condition.NONE))
             .toList(),
-        p.ack);
+        ack);
   }
 }

@@ -54,7 +54,7 @@ public final class RecordBody {
    * The fields, and their values while they are read. Errors of its methods are about fields below
    * {@code path}.
    */
-  static final class Parts {
+  public static final class Parts {
     static final Table<Parts> RECORD =
         new Table<Parts>("Record")
             .about(
@@ -165,12 +165,12 @@ public final class RecordBody {
             .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION)
             .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
 
-    static final Table<Parts> PATCH =
+    public static final Table<Parts> PATCH =
         PATCH_FIELDS
             .extended("PatchRequest")
             .example("{\"metadata\": {\"year\": 2025, \"category\": null}}");
 
-    static final Table<Parts> PATCH_ONE =
+    public static final Table<Parts> PATCH_ONE =
         PATCH_FIELDS
             .extended("PatchOneRequest")
             .example("{\"id\": \"..\", \"metadata\": {\"year\": 2025, \"category\": null}}")

@@ -61,6 +61,11 @@ public final class CallWarnings {
     }
   }
 
+  /** Adds warnings, also those whose message exists. */
+  public synchronized void append(List<Warning> warnings) {
+    added = List.copyOf(and(warnings));
+  }
+
   /** Adds a record to the one warning with that reason, which counts them and names the first. */
   public synchronized void add(String code, Subject record, String reason) {
     if (byReason == null) {

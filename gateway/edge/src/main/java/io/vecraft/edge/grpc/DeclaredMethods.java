@@ -152,6 +152,11 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
       return warnings.isEmpty() ? warnings : Convert.named(warnings, sql());
     }
 
+    @Override
+    public void warn(List<Warning> warnings) {
+      call().warnings().append(named(warnings));
+    }
+
     private String sql() {
       return (String) value("filter").orElse("");
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import io.vecraft.coordinator.read.ConsistencyInfo;
+import io.vecraft.coordinator.request.ItemResult;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.json.Structs;
 import io.vecraft.edge.response.ReadResponses;
@@ -87,6 +88,7 @@ final class ResponseMessages {
       case String json when struct -> Structs.struct(json.getBytes(UTF_8));
       case ReadResponses.Shown(var record, var include) ->
           Convert.stored(record, include, metadataAsJson);
+      case ItemResult result -> Convert.result(result);
       case ConsistencyInfo info -> Convert.consistency(info);
       default -> DefinitionField.typed(value, field);
     };

@@ -78,9 +78,15 @@ public interface Arguments {
 
   /** The result of a write, whose session continues at its stamp. */
   default <T> Written<T> written(T value, long stamp) {
-    return new Written<>(
-        value, call(), stamp, services().tokens().encode(Math.max(stamp, call().sessionStamp())));
+    return written(value, stamp, Math.max(stamp, call().sessionStamp()));
   }
+
+  default <T> Written<T> written(T value, long stamp, long sessionStamp) {
+    return new Written<>(value, call(), stamp, services().tokens().encode(sessionStamp));
+  }
+
+  /** Adds the warnings of the engine about a write to those of the call. */
+  void warn(List<Warning> warnings);
 
   /** The result of a read, with the token that continues its session. */
   default <T> Found<T> found(T value, ConsistencyInfo info, List<Warning> warnings) {

@@ -5,17 +5,36 @@ import io.vecraft.coordinator.read.CountAnswer;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
+import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.FilterAnswer;
+import io.vecraft.coordinator.request.ItemResult;
+import io.vecraft.coordinator.request.WriteAnswer;
+import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.body.DeleteBody;
+import io.vecraft.edge.body.DeleteBody.Delete;
 import io.vecraft.edge.body.QueryBody;
+import io.vecraft.edge.body.RecordBody;
+import io.vecraft.edge.body.RecordMessages;
 import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
+import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.operation.Operation.Reply;
 import io.vecraft.edge.read.Reads;
 import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.ReadResponses;
+import io.vecraft.edge.response.WriteResponses;
+import io.vecraft.edge.response.Written;
+import io.vecraft.edge.write.Writes;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.CountRequest;
+import io.vecraft.proto.api.DeleteManyRequest;
+import io.vecraft.proto.api.DeleteRequest;
 import io.vecraft.proto.api.GetRequest;
+import io.vecraft.proto.api.PatchManyRequest;
+import io.vecraft.proto.api.PatchRequest;
 import io.vecraft.proto.api.ScrollRequest;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
@@ -37,6 +56,20 @@ final class RecordOperations {
               .onlyRest()
               .knows("as_of")
               .returns(200, () -> ReadResponses.WHOLE, RecordOperations::one),
+          new Operation(
+                  "PATCH" + VECTORS + "/{id}",
+                  Endpoint.PATCH_RECORD,
+                  "patch",
+                  "Change the metadata of a record")
+              .takes(() -> RecordBody.Parts.PATCH)
+              .returns(200, () -> WriteResponses.ONE, RecordOperations::patch),
+          new Operation(
+                  "DELETE" + VECTORS + "/{id}",
+                  Endpoint.DELETE_RECORDS,
+                  "delete",
+                  "Delete a record")
+              .knows("if_version", "ack")
+              .returns(200, () -> WriteResponses.ONE, RecordOperations::delete),
           new Operation(
                   "GET" + VECTORS + "/{id}/history", Endpoint.HISTORY, "history", ABOUT_HISTORY)
               .knows("limit", "cursor")
@@ -68,6 +101,33 @@ final class RecordOperations {
                           a,
                           a.collectionOrDefault(),
                           a.body((b, json) -> new QueryBody(b).history(json)))),
+          new Operation(
+                  "POST" + VECTORS + "/delete",
+                  Endpoint.DELETE_RECORDS,
+                  "deleteMany",
+                  "Delete by ids or by filter; with id the answer is that of DELETE .../vectors/{id}")
+              .asMethod("DeleteMany")
+              .takes(() -> DeleteBody.Parts.TABLE)
+              .returnsOneOf(
+                  List.of(200),
+                  () ->
+                      List.of(
+                          WriteResponses.DELETED_BY_IDS,
+                          WriteResponses.DELETED_BY_FILTER,
+                          WriteResponses.ONE),
+                  RecordOperations::deleteMany),
+          new Operation(
+                  "POST" + VECTORS + "/patch",
+                  Endpoint.PATCH_RECORD,
+                  "patchOne",
+                  "Change one record, also if a path cannot carry its id, or the metadata of all"
+                      + " that match a filter")
+              .asMethod("PatchMany")
+              .takes(() -> RecordBody.Parts.PATCH_ONE)
+              .returnsOneOf(
+                  List.of(200),
+                  () -> List.of(WriteResponses.ONE, WriteResponses.PATCHED_BY_FILTER),
+                  RecordOperations::patchMany),
           new Operation(
                   "POST" + VECTORS + "/scroll",
                   Endpoint.SCROLL,
@@ -101,6 +161,10 @@ final class RecordOperations {
 
   private static Reads reads(Arguments a) {
     return a.services().reads();
+  }
+
+  private static Writes writes(Arguments a) {
+    return a.services().writes();
   }
 
   private static String id(Arguments a) {
@@ -175,5 +239,80 @@ final class RecordOperations {
   private static Found<ChecksumAnswer> checksums(Arguments a) {
     ChecksumAnswer answer = reads(a).checksums(a.call(), a.collectionOrDefault(), a.read());
     return a.found(answer, answer.consistency(), List.of());
+  }
+
+  private static Written<ItemResult> patch(Arguments a) {
+    String collection = a.collectionOrDefault();
+    RecordBody.Patch p =
+        a.body(
+            (b, json) -> new RecordBody(b).patch(json, id(a)),
+            PatchRequest.class,
+            RecordMessages::patch);
+    return written(a, writes(a).patch(a.call(), collection, p.item(), p.ack()));
+  }
+
+  private static Reply<?> patchMany(Arguments a) {
+    String collection = a.collectionOrDefault();
+    RecordBody.Patch p =
+        a.body(
+            (b, json) -> new RecordBody(b).patchOne(json),
+            PatchManyRequest.class,
+            RecordMessages::patchMany);
+    if (p.filter().isEmpty()) {
+      Writes.Single done = writes(a).patch(a.call(), collection, p.item(), p.ack());
+      return new Reply<>(200, WriteResponses.ONE, written(a, done));
+    }
+    Filter filter = p.filter().get();
+    FilterAnswer answer =
+        a.filtered(() -> writes(a).patchByFilter(a.call(), collection, filter, p.item(), p.ack()));
+    return new Reply<>(200, WriteResponses.PATCHED_BY_FILTER, written(a, answer));
+  }
+
+  private static Written<ItemResult> delete(Arguments a) {
+    String collection = a.collectionOrDefault();
+    Delete.One p = a.body((_, _) -> deleteOfQuery(a), DeleteRequest.class, DeleteBody::one);
+    return written(a, writes(a).delete(a.call(), collection, p.item(), p.ack()));
+  }
+
+  private static Delete.One deleteOfQuery(Arguments a) {
+    long version = a.text("if_version").map(v -> StampText.decimal(v, "if_version")).orElse(0L);
+    var item = new WriteItem.Delete(id(a), a.services().checks().condition(false, version, ""));
+    return switch (a.text("ack").orElse("journal")) {
+      case "journal" -> new Delete.One(item, Ack.JOURNAL);
+      case "applied" -> new Delete.One(item, Ack.APPLIED);
+      default -> throw Checks.invalid("ack is journal or applied", "ack");
+    };
+  }
+
+  private static Reply<?> deleteMany(Arguments a) {
+    String collection = a.collectionOrDefault();
+    Delete p =
+        a.body(
+            (b, json) -> new DeleteBody(b).read(json), DeleteManyRequest.class, DeleteBody::many);
+    return switch (p) {
+      case Delete.One(var item, var ack) -> {
+        Writes.Single done = writes(a).delete(a.call(), collection, item, ack);
+        yield new Reply<>(200, WriteResponses.ONE, written(a, done));
+      }
+      case Delete.Ids(var items, var ack) -> {
+        WriteAnswer answer = writes(a).deleteAll(a.call(), collection, items, ack);
+        var written = a.written(answer.results(), answer.stamp(), answer.sessionStamp());
+        yield new Reply<>(200, WriteResponses.DELETED_BY_IDS, written);
+      }
+      case Delete.Matching(var filter, var ack) -> {
+        FilterAnswer answer =
+            a.filtered(() -> writes(a).deleteByFilter(a.call(), collection, filter, ack));
+        yield new Reply<>(200, WriteResponses.DELETED_BY_FILTER, written(a, answer));
+      }
+    };
+  }
+
+  private static Written<ItemResult> written(Arguments a, Writes.Single done) {
+    return a.written(done.result(), done.stamp(), done.sessionStamp());
+  }
+
+  private static Written<FilterAnswer> written(Arguments a, FilterAnswer answer) {
+    a.warn(answer.warnings());
+    return a.written(answer, answer.stamp(), answer.sessionStamp());
   }
 }

@@ -44,7 +44,6 @@ final class TenantOperations {
         a.services().writes().deleteTenant(a.call(), a.collectionOrDefault(), tenant);
     a.services().tenantGrants().warn(a.call(), tenant);
     answer.warnings().forEach(a.call().warnings()::add);
-    return new Written<>(
-        answer, a.call(), answer.stamp(), a.services().tokens().encode(answer.sessionStamp()));
+    return a.written(answer, answer.stamp(), answer.sessionStamp());
   }
 }

@@ -15,6 +15,7 @@ import io.vecraft.coordinator.request.FilterAnswer;
 import io.vecraft.coordinator.request.ItemResult;
 import io.vecraft.coordinator.request.ItemResult.Outcome;
 import io.vecraft.edge.body.Schemas;
+import io.vecraft.edge.json.JsonOut;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +49,7 @@ public final class WriteResponses {
           .include(RESULT, Item::result);
 
   private static final Format<List<ItemResult>> RESULTS =
-      list(object(RESULT).describedAs(Schemas.ref(ITEM)));
+      list(object(RESULT).describedAs(Schemas.ref(ITEM)).plainAs(result -> result));
 
   public static final ResponseTable<Written<ItemResult>> ONE =
       Written.table(
@@ -59,13 +60,15 @@ public final class WriteResponses {
               .field(
                   "outcome",
                   choice("written", "created", "updated", "deleted"),
-                  result -> result.outcome().text()));
+                  result -> result.outcome().text())
+              .messageField("result", result -> result));
 
   private static final ResponseTable<List<ItemResult>> SOME_RESULTS =
       new ResponseTable<List<ItemResult>>().field("results", RESULTS.with("minItems", 1), r -> r);
 
   public static final ResponseTable<Written<List<ItemResult>>> UPSERTED =
-      Written.table("BatchAnswer", SOME_RESULTS, STAMP_OR_NONE);
+      Written.table("BatchAnswer", SOME_RESULTS, STAMP_OR_NONE)
+          .buffer(written -> buffer(written.value()));
 
   public static final ResponseTable<Written<List<ItemResult>>> DELETED_BY_IDS =
       Written.table(
@@ -77,7 +80,11 @@ public final class WriteResponses {
                       all -> all.stream().filter(r -> r.outcome() == Outcome.DELETED).count())
                   .include(SOME_RESULTS, all -> all),
               STAMP_OR_NONE)
-          .keyword("title", "By ids");
+          .keyword("title", "By ids")
+          .messageField("as_of", _ -> Optional.empty())
+          .messageField("deleted", _ -> Optional.empty())
+          .messageField("skipped", _ -> Optional.empty())
+          .buffer(written -> buffer(written.value()));
 
   public static final ResponseTable<Written<FilterAnswer>> DELETED_BY_FILTER =
       byFilter("", "deleted", COUNT)
@@ -104,18 +111,26 @@ public final class WriteResponses {
 
   public static final ResponseTable<Written<List<BatchAnswer.Result>>> BATCH =
       Written.table(
-          "WriteBatchAnswer",
-          new ResponseTable<List<BatchAnswer.Result>>()
-              .field("operations", list(OPERATION).about("In the order of the request"), o -> o));
+              "WriteBatchAnswer",
+              new ResponseTable<List<BatchAnswer.Result>>()
+                  .field(
+                      "operations", list(OPERATION).about("In the order of the request"), o -> o))
+          .buffer(written -> buffer(written.value()));
 
   public static final ResponseTable<Written<List<Item>>> COMMITTED =
       Written.table(
-          "TransactionAnswer",
-          new ResponseTable<List<Item>>()
-              .constant("outcome", "committed")
-              .field("results", list(ITEM).with("minItems", 1), items -> items));
+              "TransactionAnswer",
+              new ResponseTable<List<Item>>()
+                  .constant("outcome", "committed")
+                  .field("results", list(ITEM).with("minItems", 1), items -> items))
+          .buffer(written -> buffer(written.value()));
 
   private WriteResponses() {}
+
+  /** The buffer reserves no memory, because a write that has happened must not be refused. */
+  private static JsonOut buffer(List<?> results) {
+    return new JsonOut(128 + 80 * results.size());
+  }
 
   private static ResponseTable<Written<FilterAnswer>> byFilter(
       String name, String changed, Format<Number> skipped) {

@@ -2,6 +2,7 @@ package io.vecraft.edge.rest;
 
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.HttpMethod;
+import io.vecraft.common.error.Warning;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.call.Call;
@@ -95,6 +96,11 @@ record DeclaredRoutes(Services services, Bodies bodies, OperationIds ids) {
     @Override
     public ReadParams read(ReadParams ofBody) {
       return exchange.read(ofBody);
+    }
+
+    @Override
+    public void warn(List<Warning> warnings) {
+      warnings.forEach(call().warnings()::add);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.vecraft.edge.rest;
 
 import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.Bodies;
-import io.vecraft.edge.body.DeleteBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.body.SearchManyBody;
@@ -39,10 +38,7 @@ public final class RestInterface {
     routes.addAll(
         new RecordRoutes(
                 new RecordRoutes.Bodies(
-                    new RecordBody(bodies),
-                    new DeleteBody(bodies),
-                    new BatchBody(bodies),
-                    new TransactionBody(bodies)),
+                    new RecordBody(bodies), new BatchBody(bodies), new TransactionBody(bodies)),
                 services,
                 writers)
             .routes());

@@ -5,7 +5,6 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.MediaType;
 import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.read.ConsistencyInfo;
-import io.vecraft.coordinator.request.FilterAnswer;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
@@ -64,22 +63,9 @@ public final class Writers {
     return new Written<>(value, x.call(), stamp, tokens.encode(sessionStamp));
   }
 
-  /** The answer to a write whose timestamp is also that of the session. */
-  <T> Answer written(int status, Exchange x, ResponseTable<Written<T>> table, T value, long stamp) {
-    return written(status, new JsonOut(), table, result(x, value, stamp, stamp));
-  }
-
-  static <T> Answer written(
-      int status, JsonOut out, ResponseTable<Written<T>> table, Written<T> result) {
-    return Answer.json(status, table.write(out, result))
+  static <T> Answer written(int status, ResponseTable<Written<T>> table, Written<T> result) {
+    return Answer.json(status, table, result)
         .header(HeaderNames.SESSION_TOKEN, result.sessionToken());
-  }
-
-  /** The answer to a write by filter. */
-  Answer filtered(Exchange x, ResponseTable<Written<FilterAnswer>> table, FilterAnswer answer) {
-    answer.warnings().forEach(x.call().warnings()::add);
-    return written(
-        200, new JsonOut(), table, result(x, answer, answer.stamp(), answer.sessionStamp()));
   }
 
   /** The metrics, in the format that the request accepts. */

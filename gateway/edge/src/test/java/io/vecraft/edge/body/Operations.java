@@ -118,26 +118,7 @@ final class Operations {
     add("POST .../vectors", "upsert", "Write records")
         .takes(RecordBody.Parts.BATCH)
         .returns(200, WriteResponses.UPSERTED);
-    declared("get");
-    add("PATCH .../vectors/{id}", "patch", "Change the metadata of a record")
-        .takes(RecordBody.Parts.PATCH)
-        .returns(200, WriteResponses.ONE);
-    add("DELETE .../vectors/{id}", "delete", "Delete a record").returns(200, WriteResponses.ONE);
-    declared("history", "getMany", "historyOf");
-    add(
-            "POST .../vectors/delete",
-            "deleteMany",
-            "Delete by ids or by filter; with id the answer is that of DELETE"
-                + " .../vectors/{id}")
-        .takes(DeleteBody.Parts.TABLE)
-        .returns(200, DELETED, WriteResponses.ONE);
-    add(
-            "POST .../vectors/patch",
-            "patchOne",
-            "Change one record, also if a path cannot carry its id, or the metadata of all"
-                + " that match a filter")
-        .takes(RecordBody.Parts.PATCH_ONE)
-        .returns(200, WriteResponses.ONE, WriteResponses.PATCHED_BY_FILTER);
+    declared("get", "patch", "delete", "history", "getMany", "historyOf", "deleteMany", "patchOne");
     add("POST .../vectors/batch", "writeBatch", "Apply upserts, patches and deletes in order")
         .takes(BatchBody.Parts.TABLE)
         .returns(200, WriteResponses.BATCH);
