@@ -28,7 +28,7 @@ public final class BatchBody {
   public record Request(List<Change> changes, Ack ack) {}
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Table<Operation> OPERATION =
         new Table<Operation>("BatchOperation")
             .about("Exactly one of upsert, patch, delete, patch_matching and delete_matching")
@@ -64,7 +64,7 @@ public final class BatchBody {
                 (p, v) -> p.onlyIf = Optional.of(v),
                 "With upsert or patch: a record that exists is written only if it matches");
 
-    static final Table<Parts> TABLE =
+    public static final Table<Parts> TABLE =
         new Table<Parts>("WriteBatchRequest")
             .example(
                 """
@@ -104,7 +104,7 @@ public final class BatchBody {
   }
 
   /** The one change among the fields of the operation at {@code path}. */
-  public static Change one(List<Change> given, boolean hasCondition, String path) {
+  static Change one(List<Change> given, boolean hasCondition, String path) {
     if (given.size() != 1) {
       throw Checks.invalid(ONE_KIND, path);
     }
@@ -116,7 +116,7 @@ public final class BatchBody {
   }
 
   /** Refuses a batch without operations, or with too many items in all. */
-  public static List<Change> counted(List<Change> changes, Checks checks) {
+  static List<Change> counted(List<Change> changes, Checks checks) {
     checks.items(changes.stream().mapToInt(BatchBody::itemsOf).sum(), "operations");
     return changes;
   }

@@ -88,13 +88,13 @@ public final class RecordMessages {
         checks.id(id, Checks.under(path, "id")), condition(ifVersion, checks, path));
   }
 
-  private static Condition condition(long ifVersion, Checks checks, String path) {
+  static Condition condition(long ifVersion, Checks checks, String path) {
     long version = MessageValues.stamp(ifVersion, Checks.under(path, "if_version"));
     return checks.condition(false, version, path);
   }
 
   /** Metadata in either form; empty where there is none. */
-  public static byte[] metadata(
+  static byte[] metadata(
       boolean hasStruct, Struct struct, String json, Checks checks, String path) {
     if (!json.isEmpty()) {
       String field = Checks.under(path, "metadata_json");
@@ -108,7 +108,7 @@ public final class RecordMessages {
   }
 
   /** What a patch does with metadata; a message without metadata has an empty object. */
-  public static MetadataEdit edit(
+  static MetadataEdit edit(
       boolean replace, String at, List<String> remove, Checks checks, String path) {
     return checks.edit(
         /* hasMetadata= */ true,

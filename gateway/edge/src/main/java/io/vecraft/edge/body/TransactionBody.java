@@ -31,7 +31,7 @@ public final class TransactionBody {
   public record Transaction(List<Step> steps, Ack ack) {}
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
+  public static final class Parts {
     private static final Table<Operation> OPERATION =
         new Table<Operation>("TransactionOperation")
             .about("Exactly one of upsert, patch and delete")
@@ -53,7 +53,7 @@ public final class TransactionBody {
                 (in, bodies, p) -> p.delete(in, bodies),
                 "Deletes a record");
 
-    static final Table<Parts> TABLE =
+    public static final Table<Parts> TABLE =
         new Table<Parts>("TransactionRequest")
             .example(
                 """
@@ -130,13 +130,24 @@ public final class TransactionBody {
     if (p.path.isEmpty()) {
       throw Checks.invalid("upsert, patch or delete is needed", in.path());
     }
-    String id = p.upsert.isPresent() ? p.upsert.get().id() : p.other.orElseThrow().id();
-    if (!id.isEmpty() && !seen.add(List.of(p.collection, id))) {
+    Step step =
+        p.upsert.isPresent()
+            ? new Step.Upsert(p.collection, p.upsert.get())
+            : new Step.Other(p.collection, p.other.orElseThrow());
+    return unique(step, seen, p.path + ".id");
+  }
+
+  /** Refuses a step whose record an earlier one has; returns it. */
+  static Step unique(Step step, Set<List<String>> seen, String path) {
+    String id =
+        switch (step) {
+          case Step.Upsert(String _, RecordParams record) -> record.id();
+          case Step.Other(String _, WriteItem item) -> item.id();
+        };
+    if (!id.isEmpty() && !seen.add(List.of(step.collection(), id))) {
       throw new VecraftException(
-          ErrorCode.DUPLICATE_ID, "duplicate id: two operations on one record", p.path + ".id");
+          ErrorCode.DUPLICATE_ID, "duplicate id: two operations on one record", path);
     }
-    return p.upsert.isPresent()
-        ? new Step.Upsert(p.collection, p.upsert.get())
-        : new Step.Other(p.collection, p.other.orElseThrow());
+    return step;
   }
 }

@@ -61,7 +61,7 @@ public final class VectorMessages {
    *
    * @param vector the default one, which has the empty name in the journal
    */
-  public static List<NamedVector> patched(
+  static List<NamedVector> patched(
       boolean hasVector,
       VectorValue vector,
       Map<String, VectorValue> named,

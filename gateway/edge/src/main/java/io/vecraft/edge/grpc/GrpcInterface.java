@@ -20,6 +20,7 @@ import io.vecraft.proto.api.CollectionServiceGrpc;
 import io.vecraft.proto.api.ErasureServiceGrpc;
 import io.vecraft.proto.api.IdentityServiceGrpc;
 import io.vecraft.proto.api.TenantServiceGrpc;
+import io.vecraft.proto.api.TransactionServiceGrpc;
 import io.vecraft.proto.api.VectorSearchServiceGrpc;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,7 @@ public final class GrpcInterface {
             new CallerServiceGrpc.CallerServiceImplBase() {},
             new QueryGrpc(runner, convert, services),
             new RecordGrpc(runner, convert, services.writes()),
-            new TransactionGrpc(runner, convert, services.writes()),
+            new TransactionServiceGrpc.TransactionServiceImplBase() {},
             new TenantServiceGrpc.TenantServiceImplBase() {},
             new CollectionServiceGrpc.CollectionServiceImplBase() {},
             new LineageGrpc(runner, convert, services),

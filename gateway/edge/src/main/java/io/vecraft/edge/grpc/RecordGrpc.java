@@ -11,15 +11,13 @@ import io.vecraft.proto.api.InsertRequest;
 import io.vecraft.proto.api.Record;
 import io.vecraft.proto.api.RecordServiceGrpc;
 import io.vecraft.proto.api.UpsertRequest;
-import io.vecraft.proto.api.WriteBatchRequest;
-import io.vecraft.proto.api.WriteBatchResponse;
 import io.vecraft.proto.api.WriteResponse;
 import io.vecraft.proto.api.WriteResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/** {@code RecordService}. */
+/** The methods of {@code RecordService} that are no declared operations. */
 final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   private final GrpcRunner runner;
   private final Convert convert;
@@ -82,11 +80,13 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   }
 
   private WriteResponse written(GrpcCall call, WriteAnswer answer) {
-    return TransactionGrpc.response(call, answer, convert);
-  }
-
-  @Override
-  public void writeBatch(WriteBatchRequest request, StreamObserver<WriteBatchResponse> out) {
-    runner.write(out, call -> new BatchMessages(convert).write(call, writes, request));
+    var response = WriteResponse.newBuilder();
+    answer.results().forEach(r -> response.addResults(Convert.result(r)));
+    return response
+        .addAllWarnings(Convert.warnings(call.call().warnings().all(), ""))
+        .setHlc(answer.stamp())
+        .setRequestId(call.call().requestId())
+        .setSessionToken(call.token(convert.tokens().encode(answer.sessionStamp())))
+        .build();
   }
 }

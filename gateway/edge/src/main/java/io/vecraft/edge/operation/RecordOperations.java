@@ -6,16 +6,21 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.request.Ack;
+import io.vecraft.coordinator.request.BatchAnswer;
 import io.vecraft.coordinator.request.FilterAnswer;
 import io.vecraft.coordinator.request.ItemResult;
 import io.vecraft.coordinator.request.WriteAnswer;
 import io.vecraft.coordinator.request.WriteItem;
 import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.body.BatchBody;
+import io.vecraft.edge.body.BatchMessages;
 import io.vecraft.edge.body.DeleteBody;
 import io.vecraft.edge.body.DeleteBody.Delete;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.RecordMessages;
+import io.vecraft.edge.body.TransactionBody;
+import io.vecraft.edge.body.TransactionMessages;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
@@ -36,15 +41,18 @@ import io.vecraft.proto.api.GetRequest;
 import io.vecraft.proto.api.PatchManyRequest;
 import io.vecraft.proto.api.PatchRequest;
 import io.vecraft.proto.api.ScrollRequest;
+import io.vecraft.proto.api.TransactionRequest;
+import io.vecraft.proto.api.WriteBatchRequest;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads, patches and deletes of records. Upserts have their own handlers, for speed. */
+/** The operations on records, except for upserts, whose handlers are written by hand for speed. */
 final class RecordOperations {
   private static final String VECTORS = " /v1/collections/{collection}/vectors";
   private static final String ABOUT_HISTORY =
@@ -129,6 +137,13 @@ final class RecordOperations {
                   () -> List.of(WriteResponses.ONE, WriteResponses.PATCHED_BY_FILTER),
                   RecordOperations::patchMany),
           new Operation(
+                  "POST" + VECTORS + "/batch",
+                  Endpoint.WRITE_BATCH,
+                  "writeBatch",
+                  "Apply upserts, patches and deletes in order")
+              .takes(() -> BatchBody.Parts.TABLE)
+              .returns(200, () -> WriteResponses.BATCH, RecordOperations::batch),
+          new Operation(
                   "POST" + VECTORS + "/scroll",
                   Endpoint.SCROLL,
                   "scroll",
@@ -142,7 +157,14 @@ final class RecordOperations {
               .onlyReads()
               .knows("as_of")
               .takes(() -> QueryBody.Parts.COUNT)
-              .returns(200, () -> ReadResponses.COUNTED, a -> a.filtered(() -> count(a))));
+              .returns(200, () -> ReadResponses.COUNTED, a -> a.filtered(() -> count(a))),
+          new Operation(
+                  "POST /v1/transactions",
+                  Endpoint.TRANSACTION,
+                  "commit",
+                  "All or nothing, visible at one instant")
+              .takes(() -> TransactionBody.Parts.TABLE)
+              .returns(200, () -> WriteResponses.COMMITTED, RecordOperations::commit));
 
   static final Operation CHECKSUMS =
       new Operation(
@@ -305,6 +327,31 @@ final class RecordOperations {
         yield new Reply<>(200, WriteResponses.DELETED_BY_FILTER, written(a, answer));
       }
     };
+  }
+
+  private static Written<List<BatchAnswer.Result>> batch(Arguments a) {
+    String collection = a.collectionOrDefault();
+    BatchBody.Request p =
+        a.body(
+            (b, json) -> new BatchBody(b).read(json), WriteBatchRequest.class, BatchMessages::read);
+    BatchAnswer answer =
+        writes(a).apply(a.call(), collection, p.changes(), p.ack(), /* stopAtMissing= */ false);
+    a.warn(answer.warnings());
+    return a.written(answer.results(), answer.stamp(), answer.sessionStamp());
+  }
+
+  private static Written<List<WriteResponses.Item>> commit(Arguments a) {
+    TransactionBody.Transaction p =
+        a.body(
+            (b, json) -> new TransactionBody(b).read(json),
+            TransactionRequest.class,
+            TransactionMessages::read);
+    WriteAnswer answer = writes(a).transaction(a.call(), p.steps(), p.ack());
+    var items = new ArrayList<WriteResponses.Item>();
+    for (ItemResult result : answer.results()) {
+      items.add(new WriteResponses.Item(p.steps().get(items.size()).collection(), result));
+    }
+    return a.written(items, answer.stamp(), answer.sessionStamp());
   }
 
   private static Written<ItemResult> written(Arguments a, Writes.Single done) {

@@ -122,7 +122,10 @@ public final class WriteResponses {
               "TransactionAnswer",
               new ResponseTable<List<Item>>()
                   .constant("outcome", "committed")
-                  .field("results", list(ITEM).with("minItems", 1), items -> items))
+                  .field(
+                      "results",
+                      list(object(ITEM).plainAs(Item::result)).with("minItems", 1),
+                      items -> items))
           .buffer(written -> buffer(written.value()));
 
   private WriteResponses() {}

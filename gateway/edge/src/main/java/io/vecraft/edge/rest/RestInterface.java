@@ -1,11 +1,9 @@
 package io.vecraft.edge.rest;
 
-import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.body.SearchManyBody;
-import io.vecraft.edge.body.TransactionBody;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.operation.DeclaredOperations;
 import io.vecraft.edge.service.Services;
@@ -36,11 +34,7 @@ public final class RestInterface {
     routes.addAll(new SearchManyRoutes(new SearchManyBody(bodies), services, writers).routes());
     routes.addAll(new QueryRoutes(bodies, services, writers).routes());
     routes.addAll(
-        new RecordRoutes(
-                new RecordRoutes.Bodies(
-                    new RecordBody(bodies), new BatchBody(bodies), new TransactionBody(bodies)),
-                services,
-                writers)
+        new UpsertRoutes(new RecordBody(bodies), services.writes(), services.checks(), writers)
             .routes());
 
     routes.add(new JournalTailRoute(services.journals(), tails, services.checks()).route());

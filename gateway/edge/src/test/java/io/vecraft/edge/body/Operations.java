@@ -118,14 +118,6 @@ final class Operations {
     add("POST .../vectors", "upsert", "Write records")
         .takes(RecordBody.Parts.BATCH)
         .returns(200, WriteResponses.UPSERTED);
-    declared("get", "patch", "delete", "history", "getMany", "historyOf", "deleteMany", "patchOne");
-    add("POST .../vectors/batch", "writeBatch", "Apply upserts, patches and deletes in order")
-        .takes(BatchBody.Parts.TABLE)
-        .returns(200, WriteResponses.BATCH);
-    declared("scroll", "count");
-    add("POST /v1/transactions", "commit", "All or nothing, visible at one instant")
-        .takes(TransactionBody.Parts.TABLE)
-        .returns(200, WriteResponses.COMMITTED);
   }
 
   private void journal() {
