@@ -15,8 +15,8 @@ public final class AnalyzeBody {
   public record Request(String text, Optional<String> field, Optional<String> language) {}
 
   /** The fields, and their values while they are read. */
-  static final class Parts {
-    static final Table<Parts> TABLE =
+  public static final class Parts {
+    public static final Table<Parts> TABLE =
         new Table<Parts>("AnalyzeRequest")
             .about("field and language exclude each other")
             .example("{\"text\": \"parseHttpRequest in running code\"}")

@@ -27,7 +27,7 @@ public final class EvaluateBody {
   private static final Type<List<List<String>>> RANKINGS =
       Shapes.list(IDS, QUERIES_MAX, "rankings");
 
-  static final Table<EvaluationParams> TABLE =
+  public static final Table<EvaluationParams> TABLE =
       new Table<EvaluationParams>("EvaluateRequest")
           .example(
               "{\"variants\": [{\"name\": \"default\"}, {\"name\": \"thorough\", \"ef\": 400}]}")
@@ -64,7 +64,7 @@ public final class EvaluateBody {
   }
 
   /** Refuses a field of a search that a query, or a variant, cannot have. */
-  public static void checkOption(String name, boolean ofVariant, String path) {
+  static void checkOption(String name, boolean ofVariant, String path) {
     if (name.matches("k|collection|session_token")
         || ReadFields.TABLE.fields().stream().anyMatch(field -> field.name().equals(name))) {
       throw Checks.invalid(

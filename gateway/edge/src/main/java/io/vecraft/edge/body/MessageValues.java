@@ -22,7 +22,7 @@ public final class MessageValues {
   }
 
   /** A packed list, copied once. */
-  public static float[] floats(int n, FloatAt at) {
+  static float[] floats(int n, FloatAt at) {
     float[] values = new float[n];
     for (int i = 0; i < n; i++) {
       values[i] = at.get(i);
@@ -32,7 +32,7 @@ public final class MessageValues {
 
   /** Reads one element of a list without boxing it. */
   @FunctionalInterface
-  public interface FloatAt {
+  interface FloatAt {
     float get(int position);
   }
 

@@ -22,7 +22,7 @@ public final class VectorMessages {
   private VectorMessages() {}
 
   /** One value, without a name; a message without a kind gives one without a value. */
-  public static NamedVector read(VectorValue value, Checks checks, String path) {
+  static NamedVector read(VectorValue value, Checks checks, String path) {
     var vector = NamedVector.newBuilder();
     switch (value.getKindCase()) {
       case DENSE -> vector.setDense(row(value.getDense(), checks, path));

@@ -14,7 +14,6 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.json.Structs;
-import io.vecraft.edge.response.Found;
 import io.vecraft.proto.api.ConsistencyInfo;
 import io.vecraft.proto.api.ConsistencyLevel;
 import io.vecraft.proto.api.ItemResult;
@@ -44,15 +43,6 @@ final class Convert {
 
   SessionTokens tokens() {
     return tokens;
-  }
-
-  /** The result of a read; its session token also goes into the headers of the answer. */
-  <T> Found<T> found(
-      GrpcCall call,
-      T value,
-      io.vecraft.coordinator.read.ConsistencyInfo info,
-      List<Warning> warnings) {
-    return new Found<>(value, info, warnings, call.token(tokens.encode(info.sessionStamp())));
   }
 
   /** A text of a message, in which the empty one is none. */

@@ -10,6 +10,7 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.Warning;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.MessageJson;
 import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -34,6 +36,9 @@ import java.util.function.Supplier;
 
 /** Serves the declared operations over gRPC. */
 record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
+  /** The fields of messages that the JSON of a body does not have. */
+  private static final Set<String> BESIDE_BODY = Set.of("collection", "read", "metadata_as_json");
+
   /** The service with its declared methods, beside those that it implements by hand. */
   BindableService addedTo(BindableService service) {
     ServerServiceDefinition own = service.bindService();
@@ -180,6 +185,12 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
     @Override
     public int limit() {
       return MessageValues.limit((int) value("limit").orElseThrow(), services.checks());
+    }
+
+    @Override
+    public <T> T body(BiFunction<Bodies, byte[], T> json) {
+      byte[] bytes = MessageJson.of(fields, name -> !BESIDE_BODY.contains(name));
+      return json.apply(new Bodies(services.checks()), bytes);
     }
 
     @Override

@@ -1,32 +1,23 @@
 package io.vecraft.edge.grpc;
 
-import static io.vecraft.edge.grpc.ResponseMessages.fill;
-import static io.vecraft.edge.response.ReadResponses.TERMS;
-
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
-import io.vecraft.edge.body.AnalyzeBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.MessageJson;
 import io.vecraft.edge.body.TreeBody;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
-import io.vecraft.edge.read.Analyses;
 import io.vecraft.edge.read.Pages;
 import io.vecraft.edge.search.QueryParams;
 import io.vecraft.edge.service.Services;
-import io.vecraft.proto.api.AnalyzeRequest;
-import io.vecraft.proto.api.AnalyzeResponse;
-import io.vecraft.proto.api.EvaluateRequest;
-import io.vecraft.proto.api.EvaluateResponse;
 import io.vecraft.proto.api.QueryRequest;
 import io.vecraft.proto.api.QueryResponse;
 import io.vecraft.proto.api.QueryServiceGrpc;
 import io.vecraft.proto.query.QueryPage;
 
-/** {@code QueryService}. */
+/** The method of {@code QueryService} that is no declared operation. */
 final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
   private final GrpcRunner runner;
   private final Convert convert;
@@ -56,7 +47,8 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
     if (request.getQueriesCount() == 0) {
       throw Checks.invalid("at least one query is needed", "queries");
     }
-    QueryParams params = new TreeBody(bodies()).read(MessageJson.of(request, "queries"::equals));
+    QueryParams params =
+        new TreeBody(new Bodies(convert.checks())).read(MessageJson.of(request, "queries"::equals));
     ReadParams read = Convert.read(request.getRead(), grpc.headers(), new ReadParams());
     read.standby(request.getStandby());
     Call call = grpc.call().inSession(convert.token(request.getRead().getSessionToken()));
@@ -91,30 +83,5 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
 
   private static String inMessage(String field) {
     return field.replaceFirst("\\.filters$", ".filter");
-  }
-
-  @Override
-  public void analyze(AnalyzeRequest request, StreamObserver<AnalyzeResponse> out) {
-    runner.read(out, call -> analyze(call, request));
-  }
-
-  private AnalyzeResponse analyze(GrpcCall call, AnalyzeRequest request) {
-    String collection = convert.collection(request.getCollection(), "collection");
-    AnalyzeBody.Request given =
-        new AnalyzeBody(bodies()).read(MessageJson.of(request, name -> !name.equals("collection")));
-    Analyses.Terms terms =
-        services
-            .analyses()
-            .analyze(call.call(), collection, given.text(), given.field(), given.language());
-    return fill(AnalyzeResponse.newBuilder(), TERMS, terms).build();
-  }
-
-  @Override
-  public void evaluate(EvaluateRequest request, StreamObserver<EvaluateResponse> out) {
-    runner.read(out, call -> new EvaluateGrpc(convert, services).evaluate(call, request));
-  }
-
-  private Bodies bodies() {
-    return new Bodies(convert.checks());
   }
 }

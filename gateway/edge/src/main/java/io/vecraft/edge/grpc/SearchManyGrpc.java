@@ -3,6 +3,7 @@ package io.vecraft.edge.grpc;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.error.Warning;
+import io.vecraft.edge.body.SearchMessages;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.read.Pages;
@@ -66,7 +67,7 @@ final class SearchManyGrpc {
           "search has only the options; the queries belong in vectors or texts", "search");
     }
     Checks checks = convert.checks();
-    var params = new SearchManyParams(SearchGrpc.params(shared, convert));
+    var params = new SearchManyParams(SearchMessages.params(shared, checks));
     if (request.getVectorsCount() > 0) {
       checks.items(request.getVectorsCount(), "vectors");
       var vectors = new ArrayList<float[]>(request.getVectorsCount());

@@ -63,16 +63,10 @@ public interface Arguments {
 
   int limit();
 
-  /** Reads the body of an operation that only REST has. */
-  default <T> T body(BiFunction<Bodies, byte[], T> json) {
-    return body(
-        json,
-        Message.class,
-        (_, _) -> {
-          throw new IllegalStateException("the operation has no message");
-        });
-  }
+  /** Reads the body. A message is read as the JSON of its fields, with the same errors. */
+  <T> T body(BiFunction<Bodies, byte[], T> json);
 
+  /** Reads the body, or a message whose fields have other names or types. */
   <M extends Message, T> T body(
       BiFunction<Bodies, byte[], T> json, Class<M> type, BiFunction<M, Checks, T> message);
 

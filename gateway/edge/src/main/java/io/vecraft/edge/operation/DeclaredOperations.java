@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 public final class DeclaredOperations {
   public static final List<Operation> ALL =
       Stream.of(
+              QueryOperations.ALL,
               RecordOperations.ALL,
               TenantOperations.ALL,
               CollectionOperations.ALL,

@@ -119,6 +119,11 @@ record DeclaredRoutes(Services services, Bodies bodies, OperationIds ids) {
     }
 
     @Override
+    public <T> T body(BiFunction<Bodies, byte[], T> json) {
+      return json.apply(bodies, bytes);
+    }
+
+    @Override
     public <M extends Message, T> T body(
         BiFunction<Bodies, byte[], T> json, Class<M> type, BiFunction<M, Checks, T> message) {
       return json.apply(bodies, bytes);

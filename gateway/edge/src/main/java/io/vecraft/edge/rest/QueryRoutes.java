@@ -2,25 +2,18 @@ package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.edge.auth.Endpoint;
-import io.vecraft.edge.body.AnalyzeBody;
 import io.vecraft.edge.body.Bodies;
-import io.vecraft.edge.body.EvaluateBody;
 import io.vecraft.edge.body.TreeBody;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.json.JsonOut;
-import io.vecraft.edge.read.Analyses;
 import io.vecraft.edge.read.Pages;
-import io.vecraft.edge.response.EvaluationResponse;
-import io.vecraft.edge.response.ReadResponses;
-import io.vecraft.edge.search.Evaluation;
-import io.vecraft.edge.search.EvaluationParams;
 import io.vecraft.edge.search.Queries;
 import io.vecraft.edge.search.QueryParams;
 import io.vecraft.edge.service.Services;
 import java.util.List;
 import java.util.Optional;
 
-/** Query trees, evaluations, and the terms of a text. */
+/** Query trees. */
 final class QueryRoutes {
   private final Bodies bodies;
   private final Services services;
@@ -39,17 +32,7 @@ final class QueryRoutes {
             "/v1/collections/{collection}/query",
             Endpoint.SEARCH,
             List.of(),
-            (Route.Handler.Staged) this::query),
-        Route.of(
-            HttpMethod.POST,
-            "/v1/collections/{collection}/analyze",
-            Endpoint.SEARCH,
-            this::analyze),
-        Route.of(
-            HttpMethod.POST,
-            "/v1/collections/{collection}/evaluate",
-            Endpoint.SEARCH,
-            this::evaluate));
+            (Route.Handler.Staged) this::query));
   }
 
   private Route.Prepared query(Exchange x, byte[] body) {
@@ -87,24 +70,5 @@ final class QueryRoutes {
       PageJson.page(out, answer.pages().getFirst(), params.include(0), answer.shape());
     }
     return SearchRoutes.end(writers, out, x.call(), answer);
-  }
-
-  private Answer analyze(Exchange x, byte[] body) {
-    String collection = services.checks().collection(x.parameter(0), "collection");
-    AnalyzeBody.Request request = new AnalyzeBody(bodies).read(body);
-    Analyses.Terms terms =
-        services
-            .analyses()
-            .analyze(x.call(), collection, request.text(), request.field(), request.language());
-    return Answer.json(200, ReadResponses.TERMS, terms);
-  }
-
-  private Answer evaluate(Exchange x, byte[] body) {
-    String collection = services.checks().collection(x.parameter(0), "collection");
-    EvaluationParams params = EvaluateBody.read(bodies, body);
-    x.read(params.read);
-    Evaluation result = services.evaluations().run(x.call(), collection, params);
-    return writers.read(
-        new JsonOut(), EvaluationResponse.TABLE, result, result.consistency(), result.warnings());
   }
 }

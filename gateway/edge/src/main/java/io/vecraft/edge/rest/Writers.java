@@ -31,21 +31,7 @@ public final class Writers {
 
   /** The answer to a read: status 200 and the headers that tell how fresh it is. */
   public Answer read(JsonOut out, ConsistencyInfo info) {
-    return read(out, info, tokens.encode(info.sessionStamp()));
-  }
-
-  <T> Answer read(
-      JsonOut out,
-      ResponseTable<Found<T>> table,
-      T value,
-      ConsistencyInfo info,
-      List<Warning> warnings) {
-    var read = new Found<>(value, info, warnings, tokens.encode(info.sessionStamp()));
-    return read(table.write(out, read), info, read.sessionToken());
-  }
-
-  private static Answer read(JsonOut out, ConsistencyInfo info, String token) {
-    return withFreshness(Answer.json(200, out), info, token);
+    return withFreshness(Answer.json(200, out), info, tokens.encode(info.sessionStamp()));
   }
 
   static Answer withFreshness(Answer answer, ConsistencyInfo info, String token) {

@@ -2,9 +2,7 @@ package io.vecraft.edge.body;
 
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.operation.DeclaredOperations;
-import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.response.LineageResponses;
-import io.vecraft.edge.response.ReadResponses;
 import io.vecraft.edge.response.ResponseTable;
 import io.vecraft.edge.response.StatusResponses;
 import io.vecraft.edge.response.WriteResponses;
@@ -106,15 +104,7 @@ final class Operations {
     add("POST .../query", "query", "Run a query tree, or several at one timestamp")
         .takes(TreeBody.Parts.TABLE)
         .returns(200, "QueryAnswer");
-    add("POST .../analyze", "analyze", "Show the terms of a text")
-        .takes(AnalyzeBody.Parts.TABLE)
-        .returns(200, ReadResponses.TERMS);
-    add(
-            "POST .../evaluate",
-            "evaluate",
-            "Measure recall, or how well variants rank labelled queries")
-        .takes(EvaluateBody.TABLE)
-        .returns(200, EvaluationResponse.TABLE);
+    declared("analyze", "evaluate");
     add("POST .../vectors", "upsert", "Write records")
         .takes(RecordBody.Parts.BATCH)
         .returns(200, WriteResponses.UPSERTED);

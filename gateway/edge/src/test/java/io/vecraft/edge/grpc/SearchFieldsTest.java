@@ -10,8 +10,8 @@ import com.google.protobuf.util.JsonFormat;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.SearchBody;
+import io.vecraft.edge.body.SearchMessages;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.search.SearchParams;
 import io.vecraft.proto.api.SearchRequest;
@@ -34,8 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every field of a search means the same over REST and gRPC, and every option has a field. */
 class SearchFieldsTest {
   private static final Checks CHECKS = new Checks(Limits.defaults());
-  private static final Convert CONVERT =
-      new Convert(CHECKS, new SessionTokens("test", 1, List.of()));
 
   /** The members of a body and of a message that set one field, as JSON with single quotes. */
   private record Sample(String rest, String grpc) {
@@ -104,7 +102,7 @@ class SearchFieldsTest {
     Sample sample = sample(field);
     assertParams(rest(sample.rest())).as("SearchBody sets " + field).isNotEqualTo(rest(""));
     assertParams(grpc(sample.grpc()))
-        .as("SearchGrpc reads " + field)
+        .as("SearchMessages reads " + field)
         .isEqualTo(rest(sample.rest()));
   }
 
@@ -182,7 +180,7 @@ class SearchFieldsTest {
   private static SearchParams grpc(String members) throws IOException {
     var request = SearchRequest.newBuilder();
     JsonFormat.parser().merge(json(members), request);
-    return SearchGrpc.params(request.build(), CONVERT);
+    return SearchMessages.params(request.build(), CHECKS);
   }
 
   private static Optional<QueryTree> built(QueryTree.Builder page) {
