@@ -17,6 +17,7 @@ import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.KeyRefresh;
 import io.vecraft.edge.auth.SignedTokens;
 import io.vecraft.edge.call.AuditRecorder;
+import io.vecraft.edge.call.BatchLimits;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.RequestSpans;
@@ -42,6 +43,10 @@ import io.vecraft.edge.rest.DirectPath;
 import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.edge.rest.RestService;
 import io.vecraft.edge.search.Searches;
+import io.vecraft.edge.service.AdminServices;
+import io.vecraft.edge.service.CallServices;
+import io.vecraft.edge.service.LineageServices;
+import io.vecraft.edge.service.RecordServices;
 import io.vecraft.edge.service.Services;
 import io.vecraft.edge.text.TextEmbedder;
 import io.vecraft.edge.write.Writes;
@@ -90,8 +95,8 @@ public final class GatewayServer implements AutoCloseable {
       EmbeddingProviders providers) {
     this.providers = providers;
     this.audit = audit;
-    this.running = services.requests();
-    this.inFlight = services.traffic().inFlight();
+    this.running = services.admin().requests();
+    this.inFlight = services.common().traffic().inFlight();
     this.authenticator = services.access().authenticator();
     this.listeners = listeners;
     this.blocking = blocking;
@@ -151,7 +156,7 @@ public final class GatewayServer implements AutoCloseable {
     try {
       listeners.open(own, faces);
     } catch (RuntimeException e) {
-      services.requests().close();
+      services.admin().requests().close();
       keys.close();
       throw e;
     }
@@ -206,54 +211,63 @@ public final class GatewayServer implements AutoCloseable {
         new ReadPath(
             query, parts.catalogs(), audit, parts.embeddings().rerankers(), inFlight.embeddings());
     var running = new RunningRequests(parts.name().orElse(RunningRequests.STANDALONE));
+    var admin =
+        new AdminServices(
+            new CollectionService(
+                parts.collections(),
+                query,
+                parts.embeddings(),
+                new EmbeddingChanges(
+                    parts.embeddings(),
+                    parts.catalogs(),
+                    parts.collections(),
+                    parts.store(),
+                    limits),
+                catalog,
+                parts.nodes(),
+                checks),
+            new Cluster(
+                parts.lineage(),
+                parts.nodes(),
+                parts.clock(),
+                catalog,
+                new HealthReports(parts.health(), parts.metrics())),
+            new Nodes(
+                parts.collections(),
+                catalog,
+                parts.nodes(),
+                parts.lineage(),
+                parts.store().map(ClusterRegistry::new)),
+            new Archives(parts.archive(), parts.lineage()),
+            new ErasureService(
+                parts.eraser(),
+                parts.archive(),
+                audit,
+                new TenantGrants(catalog, keys),
+                !parts.ancestors().isEmpty()),
+            new Requests(
+                running,
+                keys,
+                audit,
+                parts.idleness(),
+                parts.store().filter(_ -> parts.name().isPresent())));
+    var traffic =
+        new Traffic(parts.metrics(), inFlight, new RequestSpans(parts.tracing()), running, logged);
     return new Services(
-        calls,
-        new Traffic(parts.metrics(), inFlight, new RequestSpans(parts.tracing()), running, logged),
-        checks,
-        tokens,
-        new Searches(reads, texts),
-        new Writes(parts.writes(), texts, query, checks),
-        new Reads(reads),
-        new CollectionService(
-            parts.collections(),
-            query,
-            parts.embeddings(),
-            new EmbeddingChanges(
-                parts.embeddings(), parts.catalogs(), parts.collections(), parts.store(), limits),
-            catalog,
-            parts.nodes(),
-            checks),
-        new Journals(parts.lineage(), parts.collections(), catalog, keys, inFlight),
-        new Cluster(
-            parts.lineage(),
-            parts.nodes(),
-            parts.clock(),
-            catalog,
-            new HealthReports(parts.health(), parts.metrics())),
-        new Nodes(
-            parts.collections(),
-            catalog,
-            parts.nodes(),
-            parts.lineage(),
-            parts.store().map(ClusterRegistry::new)),
-        new Archives(parts.archive(), parts.lineage()),
+        new CallServices(calls, traffic, checks, tokens),
+        new RecordServices(
+            new Searches(reads, texts),
+            new Reads(reads),
+            new Writes(parts.writes(), texts, query, checks),
+            new BatchLimits(calls, checks)),
+        admin,
+        new LineageServices(
+            new Journals(parts.lineage(), parts.collections(), catalog, keys, inFlight),
+            new AuditService(parts.audit().partition(), writer, calls, catalog, inFlight)),
+        AccessServices.of(parts.collections(), parts.catalogs(), keys, audit),
         new Health(readiness),
         parts.metrics(),
-        catalog,
-        new AuditService(parts.audit().partition(), writer, calls, catalog, inFlight),
-        AccessServices.of(parts.collections(), parts.catalogs(), keys, audit),
-        new ErasureService(
-            parts.eraser(),
-            parts.archive(),
-            audit,
-            new TenantGrants(catalog, keys),
-            !parts.ancestors().isEmpty()),
-        new Requests(
-            running,
-            keys,
-            audit,
-            parts.idleness(),
-            parts.store().filter(_ -> parts.name().isPresent())));
+        catalog);
   }
 
   private static Map<String, Double> values(Limits limits) {

@@ -95,7 +95,7 @@ final class Listeners implements AutoCloseable {
   private void serve(ServerBuilder builder, Face.Separate api, List<Face> faces) {
     Limits limits = config.limits();
     BodyReader.setWindows(builder);
-    var errors = new RestErrors(shared.services().calls(), api.rest());
+    var errors = new RestErrors(shared.services().common().calls(), api.rest());
     var guard = new BrowserGuard(config.allowedHosts(), config.origins(), errors);
     var age = new ConnectionAge(limits.get(Limit.CONNECTION_AGE_MS));
     // A request that a decorator would refuse, delay or add to has to meet it.

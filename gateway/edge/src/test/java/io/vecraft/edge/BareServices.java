@@ -14,6 +14,10 @@ import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.limits.RateLimiter;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.edge.service.AdminServices;
+import io.vecraft.edge.service.CallServices;
+import io.vecraft.edge.service.LineageServices;
+import io.vecraft.edge.service.RecordServices;
 import io.vecraft.edge.service.Services;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -38,27 +42,20 @@ public final class BareServices {
             new Partitions(1), 1, 1, List.of(), List.of(), ClusterState.getDefaultInstance());
     var keys = new Authenticator(() -> catalog, Optional::empty, false);
     return new Services(
-        new CallFactory(limits, keys, new RateLimiter(limits), tokens),
-        new Traffic(
-            metrics,
-            new InFlight(limits, Idleness.inCluster(), admission),
-            new RequestSpans(Tracing.none())),
-        new Checks(limits),
-        tokens,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
+        new CallServices(
+            new CallFactory(limits, keys, new RateLimiter(limits), tokens),
+            new Traffic(
+                metrics,
+                new InFlight(limits, Idleness.inCluster(), admission),
+                new RequestSpans(Tracing.none())),
+            new Checks(limits),
+            tokens),
+        new RecordServices(null, null, null, null),
+        new AdminServices(null, null, null, null, null, null),
+        new LineageServices(null, null),
         null,
         new Health(List.of()),
         metrics,
-        () -> catalog,
-        null,
-        null,
-        null,
-        null);
+        () -> catalog);
   }
 }

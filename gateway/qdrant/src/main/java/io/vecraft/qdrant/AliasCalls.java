@@ -25,7 +25,7 @@ public final class AliasCalls {
   }
 
   private AliasService service() {
-    return database.services().collections().aliases();
+    return database.services().admin().collections().aliases();
   }
 
   /** Those of the collections that the caller may read. */

@@ -61,7 +61,7 @@ public final class CollectionCalls {
     CollectionDefinition definition = shape.definition();
     Permit permit = call.call().permit();
     permit.implyTenant(definition);
-    CollectionDescription description = services.reads().describe(call.call(), name);
+    CollectionDescription description = services.records().reads().describe(call.call(), name);
     if (!description.state().getDefinition().getName().equals(shape.name())) {
       throw new VecraftException(
           ErrorCode.UNAVAILABLE, "alias " + name + " has just moved; try again");
@@ -96,7 +96,7 @@ public final class CollectionCalls {
 
   private long count(QdrantCall call, String name, Optional<Filter> filter) {
     var read = Database.reading(call, ReadConsistency.getDefaultInstance());
-    return services.reads().count(call.call(), name, filter, read).count();
+    return services.records().reads().count(call.call(), name, filter, read).count();
   }
 
   public boolean create(QdrantCall call, CreateCollection request) {
@@ -105,7 +105,7 @@ public final class CollectionCalls {
     var params = database.definition(CollectionSettings.definition(request));
     CollectionService.Changed made;
     try {
-      made = services.collections().create(call.call(), name, params);
+      made = services.admin().collections().create(call.call(), name, params);
     } catch (VecraftException e) {
       throw e.code() == ErrorCode.COLLECTION_EXISTS ? QdrantErrors.exists(name) : e;
     }
@@ -132,7 +132,7 @@ public final class CollectionCalls {
     String name = database.permitted(call, request.getCollectionName());
     call.within(request.hasTimeout(), request.getTimeout(), database.limits());
     try {
-      database.changedCatalog(call, services.collections().drop(call.call(), name));
+      database.changedCatalog(call, services.admin().collections().drop(call.call(), name));
       return true;
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.COLLECTION_NOT_FOUND) {

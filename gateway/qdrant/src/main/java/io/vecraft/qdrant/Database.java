@@ -104,7 +104,11 @@ final class Database {
   /** Applies a native change of a definition; returns its stamp. */
   long alter(QdrantCall call, String name, JsonOut json) {
     long stamp =
-        services.collections().alter(call.call(), name, definitions.change(json.bytes())).stamp();
+        services
+            .admin()
+            .collections()
+            .alter(call.call(), name, definitions.change(json.bytes()))
+            .stamp();
     changedCatalog(call, stamp);
     return stamp;
   }

@@ -64,7 +64,8 @@ final class IdPages {
     var params = new QueryParams();
     int k = Math.min(wanted, Trees.hitsMax(database.limits()));
     params.only(tree.clone().setK(k).setInclude(include.message()));
-    Pages answer = database.services().queries().run(call.call(), collection, params, read);
+    Pages answer =
+        database.services().records().queries().run(call.call(), collection, params, read);
     if (call.consistency().isEmpty()) {
       call.hasRead(answer.consistency());
     }

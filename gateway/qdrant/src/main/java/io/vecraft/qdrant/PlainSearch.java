@@ -52,7 +52,7 @@ final class PlainSearch implements Staged<List<Point>> {
       params.scoreThreshold(Math.nextUp(request.getScoreThreshold()));
     }
     Database.reading(call, request.getReadConsistency(), params.read);
-    this.prepared = database.services().searches().prepare(call.call(), params);
+    this.prepared = database.services().records().searches().prepare(call.call(), params);
   }
 
   @Override

@@ -123,6 +123,7 @@ public final class QueryCalls {
         answered =
             database
                 .services()
+                .records()
                 .queries()
                 .atOnce(call.call(), name, params, read)
                 .map(answer -> page.points(first(call, answer)));
@@ -260,7 +261,7 @@ public final class QueryCalls {
 
   private Pages run(QdrantCall call, String name, QueryParams params, ReadParams read) {
     try {
-      Pages answer = database.services().queries().run(call.call(), name, params, read);
+      Pages answer = database.services().records().queries().run(call.call(), name, params, read);
       call.hasRead(answer.consistency());
       return answer;
     } catch (VecraftException e) {

@@ -51,7 +51,11 @@ public final class ReadCalls {
       return List.of();
     }
     GetAnswer answer =
-        database.services().reads().get(call.call(), name, ids, selection.include(), read);
+        database
+            .services()
+            .records()
+            .reads()
+            .get(call.call(), name, ids, selection.include(), read);
     call.hasRead(answer.consistency());
     return answer.records().stream().map(record -> selection.point(record, 0)).toList();
   }
@@ -100,7 +104,11 @@ public final class ReadCalls {
       return id;
     }
     GetAnswer own =
-        database.services().reads().get(call.call(), name, List.of(text), Include.NOTHING, read);
+        database
+            .services()
+            .records()
+            .reads()
+            .get(call.call(), name, List.of(text), Include.NOTHING, read);
     return own.records().isEmpty() ? id : text;
   }
 
@@ -112,7 +120,8 @@ public final class ReadCalls {
     Optional<Filter> filter =
         Conditions.of(request.getFilter(), database.find(call, name), checks, FILTER);
     ReadParams read = Database.reading(call, request.getReadConsistency());
-    CountAnswer answer = database.services().reads().count(call.call(), name, filter, read);
+    CountAnswer answer =
+        database.services().records().reads().count(call.call(), name, filter, read);
     call.hasRead(answer.consistency());
     return answer.count();
   }
@@ -136,7 +145,7 @@ public final class ReadCalls {
   private QueryPage page(QdrantCall call, String name, QueryTree.Builder tree, ReadParams read) {
     var params = new QueryParams();
     params.only(tree);
-    Pages answer = database.services().queries().run(call.call(), name, params, read);
+    Pages answer = database.services().records().queries().run(call.call(), name, params, read);
     if (call.consistency().isEmpty()) {
       call.hasRead(answer.consistency());
     }

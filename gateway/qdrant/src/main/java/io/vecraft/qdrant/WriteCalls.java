@@ -105,7 +105,7 @@ public final class WriteCalls {
     Ack ack = options.waits() ? Ack.APPLIED : Ack.JOURNAL;
     BatchAnswer answer;
     try {
-      answer = database.services().writes().apply(call.call(), name, changes, ack, true);
+      answer = database.services().records().writes().apply(call.call(), name, changes, ack, true);
     } catch (VecraftException e) {
       database.wrote(call, shape, e.sessionStamp());
       // Clients raise no error for this status, so all of the write must be in the journal.

@@ -33,7 +33,7 @@ import io.vecraft.edge.limits.HeldBody;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.LoginLimit;
-import io.vecraft.edge.service.Services;
+import io.vecraft.edge.service.CallServices;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -54,12 +54,12 @@ final class CallInterceptor implements ServerInterceptor {
 
   private static final int HTTP_OK = 200;
 
-  private final Services services;
+  private final CallServices services;
   private final Executor blocking;
   private final Function<String, Optional<Endpoint>> endpoints;
 
   CallInterceptor(
-      Services services, Executor blocking, Function<String, Optional<Endpoint>> endpoints) {
+      CallServices services, Executor blocking, Function<String, Optional<Endpoint>> endpoints) {
     this.blocking = blocking;
     this.endpoints = endpoints;
     this.services = services;

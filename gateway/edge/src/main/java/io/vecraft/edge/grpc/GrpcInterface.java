@@ -44,20 +44,23 @@ public final class GrpcInterface {
    */
   public static GrpcApi build(Services services, Executor blocking, BooleanSupplier closing) {
     var limits = services.checks().limits();
-    var runner = new GrpcRunner(blocking, services.traffic(), closing, limits);
-    var convert = new Convert(services.checks(), services.tokens());
+    var runner = new GrpcRunner(blocking, services.common().traffic(), closing, limits);
+    var convert = new Convert(services.checks(), services.common().tokens());
     List<BindableService> api =
         List.of(
             new SearchGrpc(
-                runner, convert, services.searches(), new SearchManyGrpc(convert, services)),
+                runner,
+                convert,
+                services.records().searches(),
+                new SearchManyGrpc(convert, services)),
             new CallerServiceGrpc.CallerServiceImplBase() {},
             new QueryGrpc(runner, convert, services),
-            new RecordGrpc(runner, convert, services.writes()),
+            new RecordGrpc(runner, convert, services.records().writes()),
             new TransactionServiceGrpc.TransactionServiceImplBase() {},
             new TenantServiceGrpc.TenantServiceImplBase() {},
             new CollectionServiceGrpc.CollectionServiceImplBase() {},
             new LineageGrpc(runner, convert, services),
-            new AuditGrpc(runner, services.audit(), services.checks()),
+            new AuditGrpc(runner, services.lineage().audit(), services.checks()),
             new ErasureServiceGrpc.ErasureServiceImplBase() {},
             new ArchiveServiceGrpc.ArchiveServiceImplBase() {},
             new IdentityServiceGrpc.IdentityServiceImplBase() {},
@@ -91,8 +94,8 @@ public final class GrpcInterface {
             // JSON over gRPC would load a second JSON library at every start.
             .supportedSerializationFormats(GrpcSerializationFormats.PROTO)
             .exceptionHandler((context, status, cause, trailers) ->
-                told(services.calls(), context, status, cause, trailers))
-            .intercept(new CallInterceptor(services, blocking, endpoints));
+                told(services.common().calls(), context, status, cause, trailers))
+            .intercept(new CallInterceptor(services.common(), blocking, endpoints));
     int watchesMax = services.checks().limits().getInt(Limit.CONNECTIONS);
     var health = new HealthService(services.health(), names(api), closing, watchesMax);
     List<ServerServiceDefinition> all =

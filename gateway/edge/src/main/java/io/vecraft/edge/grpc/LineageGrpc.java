@@ -25,7 +25,7 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   LineageGrpc(GrpcRunner runner, Convert convert, Services services) {
     this.runner = runner;
     this.convert = convert;
-    this.journals = services.journals();
+    this.journals = services.lineage().journals();
   }
 
   @Override

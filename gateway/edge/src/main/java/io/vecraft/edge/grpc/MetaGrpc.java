@@ -40,10 +40,10 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
   MetaGrpc(GrpcRunner runner, Services services) {
     this.runner = runner;
     this.services = services;
-    this.collections = services.collections();
-    this.cluster = services.cluster();
-    this.calls = services.calls();
-    this.subscriptions = services.traffic().inFlight().subscriptions();
+    this.collections = services.admin().collections();
+    this.cluster = services.admin().cluster();
+    this.calls = services.common().calls();
+    this.subscriptions = services.common().traffic().inFlight().subscriptions();
   }
 
   @Override

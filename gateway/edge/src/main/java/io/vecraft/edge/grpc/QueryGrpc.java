@@ -52,7 +52,7 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
     ReadParams read = Convert.read(request.getRead(), grpc.headers(), new ReadParams());
     read.standby(request.getStandby());
     Call call = grpc.call().inSession(convert.token(request.getRead().getSessionToken()));
-    Pages answer = services.queries().run(call, collection, params, read);
+    Pages answer = services.records().queries().run(call, collection, params, read);
     QueryResponse.Builder response = QueryResponse.newBuilder();
     for (int i = 0; i < answer.pages().size(); i++) {
       QueryPage page = answer.pages().get(i);

@@ -36,7 +36,7 @@ final class SearchManyGrpc {
     Include include = params.search.include();
     Pages answer =
         Convert.filtered(
-            shared.getFilter(), () -> services.batchSearches().search(inSession, params));
+            shared.getFilter(), () -> services.records().batchSearches().search(inSession, params));
     SearchManyResponse.Builder response = SearchManyResponse.newBuilder();
     for (QueryPage page : answer.pages()) {
       var row =

@@ -44,7 +44,8 @@ public final class UnaryMethods {
     this.services = services;
     this.blocking = blocking;
     this.closing = closing;
-    this.runner = new GrpcRunner(blocking, services.traffic(), closing, services.checks().limits());
+    this.runner =
+        new GrpcRunner(blocking, services.common().traffic(), closing, services.checks().limits());
   }
 
   /** Adds a method whose work may block. */

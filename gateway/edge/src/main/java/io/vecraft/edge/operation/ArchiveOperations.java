@@ -66,7 +66,7 @@ final class ArchiveOperations {
   private ArchiveOperations() {}
 
   private static Archives service(Arguments a) {
-    return a.services().archives();
+    return a.services().admin().archives();
   }
 
   private static String name(Arguments a) {

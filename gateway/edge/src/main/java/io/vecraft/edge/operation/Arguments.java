@@ -76,7 +76,7 @@ public interface Arguments {
   }
 
   default <T> Written<T> written(T value, long stamp, long sessionStamp) {
-    return new Written<>(value, call(), stamp, services().tokens().encode(sessionStamp));
+    return new Written<>(value, call(), stamp, services().common().tokens().encode(sessionStamp));
   }
 
   /** Adds the warnings of the engine about a write to those of the call. */
@@ -85,7 +85,7 @@ public interface Arguments {
   /** The result of a read, with the token that continues its session. */
   default <T> Found<T> found(T value, ConsistencyInfo info, List<Warning> warnings) {
     return new Found<>(
-        value, info, named(warnings), services().tokens().encode(info.sessionStamp()));
+        value, info, named(warnings), services().common().tokens().encode(info.sessionStamp()));
   }
 
   /** Runs work whose errors about a filter are to name the field that has it in this request. */

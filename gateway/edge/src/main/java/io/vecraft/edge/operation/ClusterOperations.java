@@ -27,6 +27,7 @@ final class ClusterOperations {
                   a -> {
                     long stamp =
                         a.services()
+                            .lineage()
                             .journals()
                             .grow(
                                 a.call(),
@@ -43,7 +44,7 @@ final class ClusterOperations {
                   () -> JournalResponses.PARTITIONS,
                   a ->
                       new JournalResponses.Partitions(
-                          a.services().journals().status(a.call()), catalog(a))),
+                          a.services().lineage().journals().status(a.call()), catalog(a))),
           new Operation(
                   "PUT /v1/journal/{partition}",
                   Endpoint.PLACE_PARTITION,
@@ -57,6 +58,7 @@ final class ClusterOperations {
                     int partition = Checks.partition(a.path(0, "partition"));
                     long stamp =
                         a.services()
+                            .lineage()
                             .journals()
                             .move(
                                 a.call(),
@@ -74,14 +76,16 @@ final class ClusterOperations {
                   () -> ClusterResponses.CLUSTER,
                   a ->
                       new ClusterResponses.State(
-                          a.services().cluster().describe(a.call()), catalog(a))),
+                          a.services().admin().cluster().describe(a.call()), catalog(a))),
           new Operation(
                   "GET /v1/health",
                   Endpoint.GET_HEALTH,
                   "health",
                   "What is wrong, and whether each node may stop")
               .returns(
-                  200, () -> HealthResponses.REPORT, a -> a.services().cluster().health(a.call())),
+                  200,
+                  () -> HealthResponses.REPORT,
+                  a -> a.services().admin().cluster().health(a.call())),
           new Operation(
                   "PUT /v1/nodes/{node}/drain",
                   Endpoint.DRAIN_NODE,
@@ -95,6 +99,7 @@ final class ClusterOperations {
                       a.written(
                           new ClusterResponses.Drain(node(a), /* leaving= */ true),
                           a.services()
+                              .admin()
                               .nodes()
                               .leave(
                                   a.call(),
@@ -111,7 +116,7 @@ final class ClusterOperations {
                   a ->
                       a.written(
                           new ClusterResponses.Drain(node(a), /* leaving= */ false),
-                          a.services().nodes().stay(a.call(), node(a)))));
+                          a.services().admin().nodes().stay(a.call(), node(a)))));
 
   private ClusterOperations() {}
 

@@ -36,7 +36,7 @@ final class CollectionOperations {
                   () -> CollectionResponses.LIST,
                   a ->
                       new CollectionResponses.Listing(
-                          service(a).withProgress(a.services().reads().list(a.call())),
+                          service(a).withProgress(a.services().records().reads().list(a.call())),
                           a.flag("summary"),
                           a.flag("models")
                               ? Optional.of(service(a).models(a.call()))
@@ -61,7 +61,8 @@ final class CollectionOperations {
                   () -> CollectionResponses.DESCRIPTION,
                   a ->
                       service(a)
-                          .withModelWarnings(a.services().reads().describe(a.call(), name(a)))),
+                          .withModelWarnings(
+                              a.services().records().reads().describe(a.call(), name(a)))),
           new Operation(
                   "PATCH /v1/collections/{collection}",
                   Endpoint.ALTER_COLLECTION,
@@ -178,7 +179,7 @@ final class CollectionOperations {
   }
 
   private static CollectionService service(Arguments a) {
-    return a.services().collections();
+    return a.services().admin().collections();
   }
 
   private static String name(Arguments a) {

@@ -64,7 +64,7 @@ final class ErasureOperations {
   private ErasureOperations() {}
 
   private static ErasureService service(Arguments a) {
-    return a.services().erasures();
+    return a.services().admin().erasures();
   }
 
   private static ErasureRequest request(Arguments a) {

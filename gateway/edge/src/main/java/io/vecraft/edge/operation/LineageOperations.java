@@ -51,16 +51,17 @@ final class LineageOperations {
             ? Optional.of(new Lineage.Page(a.limit(), cursor))
             : Optional.empty();
     return a.services()
+        .lineage()
         .audit()
         .operation(
             a.call(),
             requestId,
             cursor.isEmpty(),
-            () -> a.services().journals().operation(a.call(), requestId, page));
+            () -> a.services().lineage().journals().operation(a.call(), requestId, page));
   }
 
   private static JournalResponses.Page records(Arguments a) {
-    Journals journals = a.services().journals();
+    Journals journals = a.services().lineage().journals();
     int partition = a.partition();
     PullResponse pulled =
         journals.records(a.call(), partition, Math.max(1, a.number("from")), a.limit());

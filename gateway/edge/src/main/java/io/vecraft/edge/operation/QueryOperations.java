@@ -41,14 +41,17 @@ final class QueryOperations {
   private static Analyses.Terms analyze(Arguments a) {
     String collection = a.collectionOrDefault();
     AnalyzeBody.Request p = a.body((b, json) -> new AnalyzeBody(b).read(json));
-    return a.services().analyses().analyze(a.call(), collection, p.text(), p.field(), p.language());
+    return a.services()
+        .records()
+        .analyses()
+        .analyze(a.call(), collection, p.text(), p.field(), p.language());
   }
 
   private static Found<Evaluation> evaluate(Arguments a) {
     String collection = a.collectionOrDefault();
     EvaluationParams p = a.body(EvaluateBody::read, EvaluateRequest.class, EvaluateMessages::read);
     a.read(p.read);
-    Evaluation result = a.services().evaluations().run(a.call(), collection, p);
+    Evaluation result = a.services().records().evaluations().run(a.call(), collection, p);
     return a.found(result, result.consistency(), result.warnings());
   }
 }

@@ -182,11 +182,11 @@ final class RecordOperations {
   private RecordOperations() {}
 
   private static Reads reads(Arguments a) {
-    return a.services().reads();
+    return a.services().records().reads();
   }
 
   private static Writes writes(Arguments a) {
-    return a.services().writes();
+    return a.services().records().writes();
   }
 
   private static String id(Arguments a) {

@@ -16,7 +16,7 @@ final class RequestOperations {
               .returns(
                   200,
                   () -> RequestResponses.REQUESTS,
-                  a -> a.services().requests().list(a.call())),
+                  a -> a.services().admin().requests().list(a.call())),
           new Operation(
                   "DELETE /v1/requests/{request}",
                   Endpoint.CANCEL_REQUEST,
@@ -26,7 +26,7 @@ final class RequestOperations {
               .returns(
                   200,
                   () -> RequestResponses.REQUEST,
-                  a -> a.services().requests().cancel(a.call(), a.path(0, "request"))));
+                  a -> a.services().admin().requests().cancel(a.call(), a.path(0, "request"))));
 
   private RequestOperations() {}
 }

@@ -33,6 +33,7 @@ final class TenantOperations {
     int limit = a.limit();
     TenantsAnswer answer =
         a.services()
+            .records()
             .reads()
             .tenants(a.call(), a.collectionOrDefault(), limit, a.text("cursor"), a.read());
     return a.found(answer, answer.consistency(), answer.warnings());
@@ -41,7 +42,7 @@ final class TenantOperations {
   private static Written<FilterAnswer> delete(Arguments a) {
     String tenant = a.path(1, "tenant");
     FilterAnswer answer =
-        a.services().writes().deleteTenant(a.call(), a.collectionOrDefault(), tenant);
+        a.services().records().writes().deleteTenant(a.call(), a.collectionOrDefault(), tenant);
     a.services().tenantGrants().warn(a.call(), tenant);
     answer.warnings().forEach(a.call().warnings()::add);
     return a.written(answer, answer.stamp(), answer.sessionStamp());

@@ -31,7 +31,7 @@ final class AuditRoutes {
   private final Callers callers;
 
   AuditRoutes(Services services, TailStream streams) {
-    this.audit = services.audit();
+    this.audit = services.lineage().audit();
     this.streams = streams;
     this.checks = services.checks();
     this.callers = services.callers();

@@ -39,7 +39,7 @@ final class QueryRoutes {
     String collection = services.checks().collection(x.parameter(0), "collection");
     QueryParams params = new TreeBody(bodies).read(body);
     ReadParams read = x.read(params.read);
-    Queries queries = services.queries();
+    Queries queries = services.records().queries();
     return new Route.Prepared() {
       private Optional<Pages> answered = Optional.empty();
 

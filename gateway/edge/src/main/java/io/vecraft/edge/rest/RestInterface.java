@@ -24,20 +24,23 @@ public final class RestInterface {
    */
   public static RestService build(Services services, Executor blocking, BooleanSupplier closing) {
     var bodies = new Bodies(services.checks());
-    var writers = new Writers(services.tokens());
+    var writers = new Writers(services.common().tokens());
     var tails =
         new TailStream(blocking, closing, services.checks().limits().get(Limit.TAIL_STALL_MS));
     var routes = new ArrayList<Route>();
     routes.addAll(
-        new SearchRoutes(new SearchBody(bodies), services.searches(), services.checks(), writers)
+        new SearchRoutes(
+                new SearchBody(bodies), services.records().searches(), services.checks(), writers)
             .routes());
     routes.addAll(new SearchManyRoutes(new SearchManyBody(bodies), services, writers).routes());
     routes.addAll(new QueryRoutes(bodies, services, writers).routes());
     routes.addAll(
-        new UpsertRoutes(new RecordBody(bodies), services.writes(), services.checks(), writers)
+        new UpsertRoutes(
+                new RecordBody(bodies), services.records().writes(), services.checks(), writers)
             .routes());
 
-    routes.add(new JournalTailRoute(services.journals(), tails, services.checks()).route());
+    routes.add(
+        new JournalTailRoute(services.lineage().journals(), tails, services.checks()).route());
 
     routes.addAll(new AuditRoutes(services, tails).routes());
 
@@ -46,8 +49,8 @@ public final class RestInterface {
     DeclaredOperations.ALL.forEach(operation -> routes.add(declared.of(operation)));
     return new RestService(
         List.copyOf(routes),
-        services.calls(),
-        services.traffic(),
+        services.common().calls(),
+        services.common().traffic(),
         services.checks().limits(),
         blocking);
   }

@@ -57,7 +57,11 @@ public final class RestService implements HttpService {
     this(
         routes,
         new Tools(
-            services.calls(), services.traffic(), services.checks().limits(), blocking, dialect));
+            services.common().calls(),
+            services.common().traffic(),
+            services.checks().limits(),
+            blocking,
+            dialect));
   }
 
   private RestService(List<Route> routes, Tools tools) {

@@ -39,7 +39,7 @@ final class SearchManyRoutes {
     String collection = services.checks().collection(x.parameter(0), "collection");
     SearchManyParams params = bodies.read(body);
     x.read(params.search.collection(collection).read);
-    Pages answer = services.batchSearches().search(x.call(), params);
+    Pages answer = services.records().batchSearches().search(x.call(), params);
     JsonOut out = PageJson.buffer(answer.pages()).object().array("results");
     for (QueryPage page : answer.pages()) {
       PageJson.columns(out, page, params.search.include(), answer.shape());

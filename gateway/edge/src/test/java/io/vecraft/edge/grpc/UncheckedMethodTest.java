@@ -77,6 +77,6 @@ class UncheckedMethodTest {
               () -> unchecked.watchCatalog(WatchCatalogRequest.getDefaultInstance()).next())
           .hasMessageStartingWith("PERMISSION_DENIED: WATCH_CATALOG has not checked");
     }
-    assertThat(services.traffic().inFlight().requests().taken()).isZero();
+    assertThat(services.common().traffic().inFlight().requests().taken()).isZero();
   }
 }

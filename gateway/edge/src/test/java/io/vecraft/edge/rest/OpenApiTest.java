@@ -4,27 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vecraft.common.Idleness;
 import io.vecraft.common.error.ErrorCode;
-import io.vecraft.common.load.Admission;
-import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.admin.Health;
+import io.vecraft.edge.BareServices;
 import io.vecraft.edge.body.ApiDocument;
 import io.vecraft.edge.body.RestPage;
-import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.RequestSpans;
-import io.vecraft.edge.call.Traffic;
-import io.vecraft.edge.limits.InFlight;
-import io.vecraft.edge.limits.Limits;
-import io.vecraft.edge.metrics.Metrics;
-import io.vecraft.edge.service.Services;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -59,34 +48,7 @@ class OpenApiTest {
 
   /** The routes alone; nothing of what they call is touched. */
   private static RestService service() {
-    var metrics = new Metrics();
-    var limits = Limits.defaults();
-    return RestInterface.build(
-        new Services(
-            null,
-            new Traffic(
-                metrics,
-                new InFlight(limits, Idleness.inCluster(), Admission.ofProcess()),
-                new RequestSpans(Tracing.none())),
-            new Checks(limits),
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            new Health(List.of()),
-            metrics,
-            null,
-            null,
-            null,
-            null,
-            null),
-        Runnable::run,
-        () -> false);
+    return RestInterface.build(BareServices.create(), Runnable::run, () -> false);
   }
 
   private JsonNode operation(String route) {

@@ -58,8 +58,8 @@ class UncheckedRouteTest {
     var rest =
         new RestService(
             routes(),
-            services.calls(),
-            services.traffic(),
+            services.common().calls(),
+            services.common().traffic(),
             services.checks().limits(),
             Thread::startVirtualThread);
     try (Server server =
@@ -78,6 +78,6 @@ class UncheckedRouteTest {
       }
     }
     assertThat(handedOut).isEmpty();
-    assertThat(services.traffic().inFlight().requests().taken()).isZero();
+    assertThat(services.common().traffic().inFlight().requests().taken()).isZero();
   }
 }

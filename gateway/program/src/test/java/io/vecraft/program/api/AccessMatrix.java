@@ -19,6 +19,10 @@ import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.edge.service.AdminServices;
+import io.vecraft.edge.service.CallServices;
+import io.vecraft.edge.service.LineageServices;
+import io.vecraft.edge.service.RecordServices;
 import io.vecraft.edge.service.Services;
 import java.time.Duration;
 import java.time.Instant;
@@ -152,27 +156,20 @@ final class AccessMatrix {
     var metrics = new Metrics();
     var limits = Limits.defaults();
     return new Services(
-        null,
-        new Traffic(
-            metrics,
-            new InFlight(limits, Idleness.inCluster(), Admission.ofProcess()),
-            new RequestSpans(Tracing.none())),
-        new Checks(limits),
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
+        new CallServices(
+            null,
+            new Traffic(
+                metrics,
+                new InFlight(limits, Idleness.inCluster(), Admission.ofProcess()),
+                new RequestSpans(Tracing.none())),
+            new Checks(limits),
+            null),
+        new RecordServices(null, null, null, null),
+        new AdminServices(null, null, null, null, null, null),
+        new LineageServices(null, null),
         null,
         new Health(List.of()),
         metrics,
-        null,
-        null,
-        null,
-        null,
         null);
   }
 

@@ -108,7 +108,7 @@ final class Methods {
 
   private <R, A> A end(GrpcCall grpc, QdrantCall call, R result, Reply<R, A> reply) {
     if (call.sessionStamp() > 0) {
-      grpc.token(services.tokens().encode(call.sessionStamp()));
+      grpc.token(services.common().tokens().encode(call.sessionStamp()));
     }
     grpc.warn(call.call().warnings().all());
     return reply.of(result, grpc.nanos() / NANOS_PER_SECOND);

@@ -24,7 +24,7 @@ public final class QdrantServices {
     all.constant(QdrantGrpc.getHealthCheckMethod(), HEALTH);
     PointMethods.bind(methods, qdrant);
     CollectionMethods.bind(methods, qdrant.collections(), qdrant.aliases());
-    SnapshotMethods.bind(methods, qdrant.collections(), context.services().archives());
+    SnapshotMethods.bind(methods, qdrant.collections(), context.services().admin().archives());
     return all;
   }
 }

@@ -44,7 +44,7 @@ final class Envelopes {
 
   Envelopes(Services services) {
     forms = Forms.of(new Bodies(services.checks()));
-    tokens = services.tokens();
+    tokens = services.common().tokens();
     writers = new Writers(tokens);
   }
 

@@ -84,7 +84,7 @@ record ServiceRoutes(Qdrant qdrant, Services services, Envelopes make) {
   }
 
   private void telemetry(Exchange x, JsonOut out) {
-    out.object().text("id", services.cluster().describe(x.call()).journal().getClusterId());
+    out.object().text("id", services.admin().cluster().describe(x.call()).journal().getClusterId());
     out.object("app").text("name", Qdrant.TITLE).text("version", Qdrant.VERSION).endObject();
     out.object("collections")
         .number("number_of_collections", services.catalog().get().collections().size())
@@ -94,7 +94,7 @@ record ServiceRoutes(Qdrant qdrant, Services services, Envelopes make) {
 
   /** A snapshot is a named moment of the whole database in the archive, not a file. */
   private List<Route> snapshots() {
-    Archives archives = services.archives();
+    Archives archives = services.admin().archives();
     return List.of(
         make.plain(
             new At(GET, "/snapshots", Endpoint.LIST_SNAPSHOTS),
