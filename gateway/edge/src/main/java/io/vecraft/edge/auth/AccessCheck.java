@@ -40,7 +40,7 @@ public record AccessCheck(
         grant,
         Optional.empty(),
         Optional.empty(),
-        Optional.of(Permit.lacks(principal, permission) + " on the cluster")
+        Optional.of(new Refusals(principal).lacks(permission) + " on the cluster")
             .filter(_ -> grant.isEmpty()));
   }
 

@@ -1,19 +1,14 @@
 package io.vecraft.edge.auth;
 
-import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.common.error.Warning;
 import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.edge.auth.Decision.Extent;
-import io.vecraft.journal.api.Tenants;
+import io.vecraft.edge.auth.PassedChecks.Passed;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +45,7 @@ public final class Permit {
   private volatile boolean checked;
 
   // The lock of this object guards the others.
-  private final List<Passed> passed = new ArrayList<>(1);
+  private final PassedChecks passed = new PassedChecks();
   private Optional<String> tenant;
   private Optional<String> refused = Optional.empty();
   private boolean passedOnCluster;
@@ -60,13 +55,6 @@ public final class Permit {
 
   /** A permission that a step of a transaction needs on a name. */
   public record Need(String collection, Permission permission) {}
-
-  /** A check, with its collection if the catalog had one. */
-  private record Passed(Need need, Decision decision, Optional<CollectionState> state) {
-    Optional<Long> id() {
-      return state.map(CollectionState::getId);
-    }
-  }
 
   /** For a database without collections. */
   public Permit(Principal principal, Endpoint endpoint) {
@@ -113,24 +101,12 @@ public final class Permit {
    * all that were checked, those that exist first.
    */
   public synchronized List<String> collections() {
-    return refused
-        .map(List::of)
-        .orElseGet(() ->
-            passed.stream()
-                .sorted(Comparator.comparing(check -> check.id().isEmpty()))
-                .map(check -> check.decision().collection())
-                .distinct()
-                .toList());
+    return refused.map(List::of).orElseGet(passed::collections);
   }
 
   /** The own name of the first collection that exists and has passed a check. */
   public synchronized Optional<String> firstExisting() {
-    for (Passed check : passed) {
-      if (check.state().isPresent()) {
-        return Optional.of(check.decision().collection());
-      }
-    }
-    return Optional.empty();
+    return passed.firstExisting();
   }
 
   /** The collection to which a checked alias has moved since, if the caller may not use it. */
@@ -138,13 +114,7 @@ public final class Permit {
     if (refused.isPresent() || scope == null || !endpoint.followsAliases()) {
       return Optional.empty();
     }
-    AliasGuard guard = scope.guard();
-    Catalog known = catalog.get();
-    return passed.stream()
-        .map(check -> check.need().collection())
-        .flatMap(name -> known.resolve(name).filter(now -> !guard.accepts(name, now)).stream())
-        .map(now -> now.getDefinition().getName())
-        .findFirst();
+    return passed.movedOutOf(scope.guard(), catalog.get());
   }
 
   /** The check of {@link Scope#CALLER} for a call about the caller itself, or what it owns. */
@@ -199,11 +169,7 @@ public final class Permit {
   /** The same for all records of a tenant, which the call names in its path or message. */
   public synchronized void checkTenant(String collection, String named) {
     if (namedTenant.isPresent() && !namedTenant.get().equals(named)) {
-      throw new VecraftException(
-          ErrorCode.INVALID_HEADER,
-          "header %s names tenant %s, but the call is about tenant %s"
-              .formatted(Tenants.HEADER, namedTenant.get(), named),
-          Tenants.HEADER);
+      throw Refusals.otherTenant(namedTenant.get(), named);
     }
     tenant = Optional.of(named);
     checkByFilter(collection);
@@ -220,9 +186,7 @@ public final class Permit {
     for (Permission permission : Permission.values()) {
       if (permission.isOnTenants()
           && !principal.access().of(permission).areAlikeOn(first, second)) {
-        throw denied(
-            "the caller %s needs the permission %s alike on %s and %s, or on neither, to swap them"
-                .formatted(principal.name(), permission.text(), first, second));
+        throw refusals().ofSwap(permission, first, second);
       }
     }
   }
@@ -248,14 +212,7 @@ public final class Permit {
   public Predicate<String> visible() {
     expect(Scope.VISIBLE);
     checked = true;
-    Rights held = principal.access().of(endpoint.permission());
-    return name -> {
-      Optional<CollectionDefinition> found =
-          catalog.get().collection(name).map(CollectionState::getDefinition);
-      // The right of a tenant shows only a collection that is known to have tenants.
-      Extent extent = found.isPresent() ? Extent.ANY_PART : Extent.WHOLE;
-      return Decision.of(held, extent, name, found, Optional.empty()).allowed();
-    };
+    return visibility().ofCollections(catalog);
   }
 
   /**
@@ -265,28 +222,19 @@ public final class Permit {
   public BiPredicate<String, String> visibleRecords() {
     expect(Scope.VISIBLE);
     checked = true;
-    Access access = principal.access();
-    Rights held = access.of(endpoint.permission()).unfiltered();
-    return (collection, ofRecord) ->
-        collection.isEmpty()
-            ? access.allows(endpoint.permissionOnCluster())
-            : !held.on(collection, ofRecord).isEmpty();
+    return visibility().ofRecords();
   }
 
   /** Whether no tenant or filter hides records of a collection, so that counts may be shown. */
   public boolean seesAllOf(CollectionDefinition collection) {
-    Rights held = principal.access().of(endpoint.permission()).unfiltered();
-    return Decision.of(
-            held, Extent.WHOLE, collection.getName(), Optional.of(collection), Optional.empty())
-        .allowed();
+    return visibility().seesAllOf(collection);
   }
 
   /**
    * Whether the call has a tenant, of which no filter hides records in a collection with tenancy.
    */
   public synchronized boolean seesItsTenantOf(CollectionDefinition collection) {
-    Rights held = principal.access().of(endpoint.permission()).unfiltered();
-    return tenant.isPresent() && !held.on(collection.getName(), tenant.get()).isEmpty();
+    return tenant.isPresent() && visibility().seesTenantOf(collection, tenant.get());
   }
 
   /** Makes a description that of a tenant, if the caller names none and may be only that one. */
@@ -303,7 +251,7 @@ public final class Permit {
 
   /** What the passed checks of collections have decided, in their order. */
   public synchronized List<Decision> decisions() {
-    return passed.stream().map(Passed::decision).toList();
+    return passed.decisions();
   }
 
   /** The grant that allowed the call; empty if it needed none, or was refused. */
@@ -316,11 +264,7 @@ public final class Permit {
 
   /** Visits each name that has passed a check, with the collection that it stood for then. */
   public synchronized void forEachChecked(BiConsumer<String, CollectionState> visitor) {
-    for (Passed check : passed) {
-      if (check.state().isPresent()) {
-        visitor.accept(check.need().collection(), check.state().get());
-      }
-    }
+    passed.forEachExisting(visitor);
   }
 
   /** The grant that allows the call in a collection, which it may have reached by a moved alias. */
@@ -377,16 +321,10 @@ public final class Permit {
       try {
         again.require(new Need(name, last.need().permission()));
       } catch (VecraftException e) {
-        throw name.equals(before)
-            ? e
-            : denied(
-                lacks(last.need().permission())
-                    + " on the name that collection "
-                    + before
-                    + " has since a swap");
+        throw name.equals(before) ? e : refusals().afterSwap(last.need().permission(), before);
       }
       if (!again.tenant.equals(tenant)) {
-        throw denied(lacks(last.need().permission()) + " on all tenants");
+        throw refusals().onAllTenants(last.need().permission());
       }
     }
   }
@@ -401,7 +339,7 @@ public final class Permit {
   /** Logs a mistake in the server's own declarations or checks, and returns the caller's error. */
   public static VecraftException defect(String problem) {
     LOG.error("a call was refused: {}", problem);
-    return denied(problem + "; this is a defect of the server, please report it");
+    return Refusals.denied(problem + "; this is a defect of the server, please report it");
   }
 
   /** The rate follows the permission, so that no stranger can use up that of a tenant. */
@@ -417,6 +355,14 @@ public final class Permit {
     checked = true;
   }
 
+  private Visibility visibility() {
+    return new Visibility(principal.access(), endpoint);
+  }
+
+  private Refusals refusals() {
+    return new Refusals(principal);
+  }
+
   private void expect(Scope wanted) {
     if (endpoint.scope() != wanted) {
       throw defect(
@@ -427,7 +373,7 @@ public final class Permit {
 
   private void requireOnCluster() {
     if (!principal.access().allows(endpoint.permissionOnCluster())) {
-      throw explained(lacks(endpoint.permissionOnCluster()) + " on the cluster");
+      throw refusals().onCluster(endpoint.permissionOnCluster());
     }
     passedOnCluster = true;
   }
@@ -448,47 +394,13 @@ public final class Permit {
     Decision decision = Decision.of(held(need.permission()), endpoint.extent(), own, found, tenant);
     if (!decision.allowed()) {
       refused = Optional.of(own);
-      throw refusal(need, decision, found);
+      boolean ofTenant = endpoint.extent() == Extent.TENANT && !byFilter;
+      throw refusals().onCollection(need, decision, found, namedTenant.filter(_ -> ofTenant));
     }
 
     tenant = decision.tenant();
     passed.add(new Passed(need, decision, state));
     scope = null;
-  }
-
-  /** A caller without any grant on the name gets one answer, whatever exists. */
-  private VecraftException refusal(
-      Need need, Decision decision, Optional<CollectionDefinition> found) {
-    String name = need.collection();
-    if (decision.needsTenant()) {
-      return new VecraftException(
-          ErrorCode.TENANT_REQUIRED,
-          "%s may be several tenants of collection %s; name one in the header %s"
-              .formatted(principal.name(), name, Tenants.HEADER),
-          Tenants.HEADER);
-    }
-    String lacks = lacks(need.permission());
-    if (principal.access().of(need.permission()).on(name).isEmpty()) {
-      return explained(lacks + " on collection " + name);
-    }
-    Optional<String> confinedTo = principal.access().subject().tenant();
-    if (confinedTo.isPresent() && found.filter(kind -> !kind.getTenancy()).isPresent()) {
-      return explained(
-          ("%s on collection %s: its token is of tenant %s, and the collection has no tenancy. Create"
-                  + " it with tenancy, give the caller a role whose filter has its tenant, user or"
-                  + " group, such as $tenant, or name the collection in shared_collections of the issuer")
-              .formatted(lacks, name, confinedTo.get()));
-    }
-    if (!decision.collection().equals(name)) {
-      return explained(lacks + " on the collection behind the alias " + name);
-    }
-    boolean ofTenant = endpoint.extent() == Extent.TENANT && !byFilter && namedTenant.isPresent();
-    String part = ofTenant ? "tenant " + namedTenant.orElseThrow() : "all records";
-    return explained("%s on %s of collection %s".formatted(lacks, part, name));
-  }
-
-  private VecraftException explained(String reason) {
-    return denied(Warning.appended(reason, principal.access().warnings()));
   }
 
   private AliasGuard guard() {
@@ -504,7 +416,7 @@ public final class Permit {
         } else if (!all.covers(other) || !other.covers(all)) {
           // The permissions hold in different places, so no name may lead to another collection.
           all = all.or(other);
-          pinned = pinned.isEmpty() ? checkedCollections() : pinned;
+          pinned = pinned.isEmpty() ? passed.byName() : pinned;
         }
       }
     }
@@ -516,30 +428,5 @@ public final class Permit {
         };
     boolean needless = granted.isEmpty() && pinned.isEmpty();
     return needless ? AliasGuard.NONE : new AliasGuard(granted, Map.of(), pinned);
-  }
-
-  private Map<String, String> checkedCollections() {
-    var byName = new HashMap<String, String>();
-    for (Passed check : passed) {
-      String before = byName.put(check.need().collection(), check.decision().collection());
-      if (before != null && !before.equals(check.decision().collection())) {
-        throw new VecraftException(
-            ErrorCode.UNAVAILABLE,
-            "alias " + check.need().collection() + " has just moved; try again");
-      }
-    }
-    return byName;
-  }
-
-  private String lacks(Permission permission) {
-    return lacks(principal, permission);
-  }
-
-  static String lacks(Principal principal, Permission permission) {
-    return "the caller " + principal.name() + " lacks the permission " + permission.text();
-  }
-
-  private static VecraftException denied(String reason) {
-    return new VecraftException(ErrorCode.PERMISSION_DENIED, reason);
   }
 }
