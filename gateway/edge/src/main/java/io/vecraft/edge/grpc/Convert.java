@@ -10,6 +10,7 @@ import io.vecraft.common.load.CurrentRequest;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.edge.body.MessageValues;
 import io.vecraft.edge.body.VectorMessages;
+import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
@@ -19,6 +20,7 @@ import io.vecraft.proto.api.ConsistencyLevel;
 import io.vecraft.proto.api.ItemResult;
 import io.vecraft.proto.api.ReadOptions;
 import io.vecraft.proto.api.StoredRecord;
+import io.vecraft.proto.api.WriteResult;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import java.util.List;
@@ -99,6 +101,18 @@ final class Convert {
       view.passages().forEach(passage -> record.addPassages(VectorMessages.passage(passage)));
     }
     return record.build();
+  }
+
+  /** The answer to a write of one record, which is too frequent for the reflection of a table. */
+  static WriteResult written(
+      io.vecraft.coordinator.request.ItemResult result, Call call, long stamp, String token) {
+    return WriteResult.newBuilder()
+        .setResult(result(result))
+        .addAllWarnings(warnings(call.warnings().all(), ""))
+        .setHlc(stamp)
+        .setRequestId(call.requestId())
+        .setSessionToken(token)
+        .build();
   }
 
   static ItemResult result(io.vecraft.coordinator.request.ItemResult result) {

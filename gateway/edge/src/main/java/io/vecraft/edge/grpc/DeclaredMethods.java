@@ -8,6 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.Warning;
+import io.vecraft.coordinator.request.ItemResult;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.MessageJson;
@@ -23,6 +24,7 @@ import io.vecraft.edge.response.Found;
 import io.vecraft.edge.response.Written;
 import io.vecraft.edge.service.Services;
 import io.vecraft.proto.api.ReadOptions;
+import io.vecraft.proto.api.WriteResult;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -84,6 +86,9 @@ record DeclaredMethods(GrpcRunner runner, Convert convert, Services services) {
     T result = reply.value();
     if (result instanceof Written<?> written) {
       call.token(written.sessionToken());
+      if (written.value() instanceof ItemResult one && response instanceof WriteResult.Builder) {
+        return Convert.written(one, written.call(), written.stamp(), written.sessionToken());
+      }
     } else if (result instanceof Found<?> found) {
       call.token(found.sessionToken());
     }

@@ -38,7 +38,9 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
               RecordMessages.record(request.getRecord(), convert.checks(), "record");
           String collection = convert.collection(request.getCollection(), "collection");
           Ack ack = MessageValues.ack(request.getAck());
-          return written(call, writes.one(call.call(), collection, params, ack));
+          Writes.Single done = writes.one(call.call(), collection, params, ack);
+          String token = call.token(convert.tokens().encode(done.sessionStamp()));
+          return Convert.written(done.result(), call.call(), done.stamp(), token);
         });
   }
 
@@ -67,16 +69,6 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
       batch.add(params);
     }
     return batch;
-  }
-
-  private WriteResult written(GrpcCall call, Writes.Single done) {
-    return WriteResult.newBuilder()
-        .setResult(Convert.result(done.result()))
-        .addAllWarnings(Convert.warnings(call.call().warnings().all(), ""))
-        .setHlc(done.stamp())
-        .setRequestId(call.call().requestId())
-        .setSessionToken(call.token(convert.tokens().encode(done.sessionStamp())))
-        .build();
   }
 
   private WriteResponse written(GrpcCall call, WriteAnswer answer) {

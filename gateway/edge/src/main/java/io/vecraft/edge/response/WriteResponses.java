@@ -60,8 +60,7 @@ public final class WriteResponses {
               .field(
                   "outcome",
                   choice("written", "created", "updated", "deleted"),
-                  result -> result.outcome().text())
-              .messageField("result", result -> result));
+                  result -> result.outcome().text()));
 
   private static final ResponseTable<List<ItemResult>> SOME_RESULTS =
       new ResponseTable<List<ItemResult>>().field("results", RESULTS.with("minItems", 1), r -> r);
