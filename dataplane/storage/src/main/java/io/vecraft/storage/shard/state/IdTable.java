@@ -12,7 +12,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * From an id to the newest row of its record: open addressing outside the heap, the ids themselves
@@ -20,6 +23,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p>One thread puts; readers take no lock. A reader may see a row that is newer than its stamp and
  * goes back from there.
+ *
+ * <p>A table that is half full gets a successor of twice the size, and each put moves a few slots
+ * there. Invariants:
+ *
+ * <ul>
+ *   <li>The table in use has all ids. Readers and checkpoints never see an unfinished successor.
+ *   <li>The successor has the present entries of the slots below {@link #moved}, and no others.
+ *   <li>An outgrown table does not change, and is freed only when no checkpoint writes it. A reader
+ *       that is still in it then gets an exception, never freed memory, and starts again.
+ * </ul>
  */
 public final class IdTable implements AutoCloseable {
   private static final HashFunction HASH = Hashing.murmur3_32_fixed(0x7EC4AF7);
@@ -31,13 +44,20 @@ public final class IdTable implements AutoCloseable {
 
   private static final int SLOTS_MIN = 256;
 
+  /** The slots that a put moves. A table so fills by one of as many parts while it is replaced. */
+  static final int MOVED_PER_PUT = 64;
+
   private final VersionTable rows;
   private final PayloadLog payloads;
 
-  /** Tables that readers may still be in. */
-  private final List<RowStore> outgrown = new CopyOnWriteArrayList<>();
+  private final List<Slots> outgrown = new CopyOnWriteArrayList<>();
+  private final Set<Cut> openCuts = ConcurrentHashMap.newKeySet();
 
   private volatile Slots slots;
+  private volatile @Nullable Slots successor;
+
+  /** Used by the thread that puts. */
+  private int moved;
 
   /** One table. {@code used} counts slots that are not empty. */
   private static final class Slots {
@@ -49,6 +69,27 @@ public final class IdTable implements AutoCloseable {
       this.store = store;
       this.mask = count - 1;
       this.used = used;
+    }
+
+    /** The first slot, from that of the hash on, that holds an entry; 0 finds an empty one. */
+    int slotOf(int hash, long entry) {
+      int slot = hash & mask;
+      while (store.getLong(slot, 0) != entry) {
+        slot = (slot + 1) & mask;
+      }
+      return slot;
+    }
+
+    /** Replaces an entry, or fills an empty slot if {@code before} is 0; returns the slot. */
+    int set(long before, long entry) {
+      int slot = slotOf((int) (entry >>> 32), before);
+      if (before == 0) {
+        used = used + 1;
+      }
+      // What the row says must be seen by the thread that finds it.
+      VarHandle.releaseFence();
+      store.setLong(slot, 0, entry);
+      return slot;
     }
   }
 
@@ -80,8 +121,20 @@ public final class IdTable implements AutoCloseable {
 
   /** The newest row of an id, {@link VersionTable#NONE} if there was never one. */
   public int find(byte[] id) {
-    Slots in = slots;
     int hash = HASH.hashBytes(id).asInt();
+    while (true) {
+      Slots in = slots;
+      try {
+        return find(in, hash, id);
+      } catch (RuntimeException e) {
+        if (in == slots) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private int find(Slots in, int hash, byte[] id) {
     for (int slot = hash & in.mask; ; slot = (slot + 1) & in.mask) {
       long entry = in.store.getLong(slot, 0);
       VarHandle.acquireFence();
@@ -102,58 +155,76 @@ public final class IdTable implements AutoCloseable {
    */
   void put(byte[] id, int before, int row) {
     Slots in = slots;
-    if (before == VersionTable.NONE && (in.used + 1) * 2L > in.mask + 1) {
-      in = grow(in);
+    if (successor == null && before == VersionTable.NONE && (in.used + 1) * 2L > in.mask + 1) {
+      successor = empty(Math.multiplyExact(in.mask + 1, 2));
+      moved = 0;
     }
     int hash = HASH.hashBytes(id).asInt();
-    int slot = hash & in.mask;
-    if (before == VersionTable.NONE) {
-      while (in.store.getLong(slot, 0) != 0) {
-        slot = (slot + 1) & in.mask;
+    long replaced = before == VersionTable.NONE ? 0 : entry(hash, before);
+    int slot = in.set(replaced, entry(hash, row));
+    Slots next = successor;
+    if (next != null) {
+      if (slot < moved) {
+        next.set(replaced, entry(hash, row));
       }
-      in.used = in.used + 1;
-    } else {
-      long wanted = entry(hash, before);
-      while (in.store.getLong(slot, 0) != wanted) {
-        slot = (slot + 1) & in.mask;
-      }
+      moveSome(in, next);
     }
-    // What the row says must be seen by whoever finds it.
-    VarHandle.releaseFence();
-    in.store.setLong(slot, 0, entry(hash, row));
   }
 
   private static long entry(int hash, int row) {
     return (long) hash << 32 | (row + 1) & LOW;
   }
 
-  private Slots grow(Slots from) {
-    Slots to = empty(Math.multiplyExact(from.mask + 1, 2));
-    int used = 0;
-    for (int i = 0; i <= from.mask; i++) {
-      long entry = from.store.getLong(i, 0);
-      if ((entry & LOW) == 0) {
-        continue;
+  private void moveSome(Slots from, Slots to) {
+    int count = from.mask + 1;
+    // A restart loses the successor. The pace doubles for each part that the table has gained in
+    // earlier attempts, so that it never fills up.
+    int late = Math.max(0, from.used - count / 2) / (count / MOVED_PER_PUT);
+    long end = Math.min(count, moved + ((long) MOVED_PER_PUT << late));
+    for (; moved < end; moved++) {
+      long entry = from.store.getLong(moved, 0);
+      if ((entry & LOW) != 0) {
+        to.set(0, entry);
       }
-      int slot = (int) (entry >>> 32) & to.mask;
-      while (to.store.getLong(slot, 0) != 0) {
-        slot = (slot + 1) & to.mask;
-      }
-      to.store.setLong(slot, 0, entry);
-      used++;
     }
-    to.used = used;
-    outgrown.add(from.store);
-    slots = to;
-    return to;
+    if (moved == count) {
+      slots = to;
+      successor = null;
+      outgrown.add(from);
+    }
+  }
+
+  /** The slots that have been moved to the last successor. */
+  int moved() {
+    return moved;
+  }
+
+  /** Freeing takes time in proportion to a table, so the thread of a checkpoint does it. */
+  private synchronized void freeOutgrown() {
+    for (Slots old : List.copyOf(outgrown)) {
+      if (openCuts.stream().noneMatch(cut -> cut.slots == old)) {
+        try {
+          old.store.close();
+          outgrown.remove(old);
+        } catch (IllegalStateException _) {
+          // A reader is verifying a block of its file. The next checkpoint frees the table.
+        }
+      }
+    }
   }
 
   /** A table as a checkpoint takes it; it may be outgrown while it is written. */
-  static final class Cut {
+  final class Cut implements AutoCloseable {
     private final Slots slots;
 
     private Cut(Slots slots) {
       this.slots = slots;
+    }
+
+    @Override
+    public void close() {
+      openCuts.remove(this);
+      freeOutgrown();
     }
 
     /** Number of slots. */
@@ -169,7 +240,9 @@ public final class IdTable implements AutoCloseable {
 
   /** To be called by the applying thread or while it stands still. */
   Cut cut() {
-    return new Cut(slots);
+    var cut = new Cut(slots);
+    openCuts.add(cut);
+    return cut;
   }
 
   /** Stores a table as it was when the shard had {@code count} rows. */
@@ -203,12 +276,19 @@ public final class IdTable implements AutoCloseable {
   }
 
   long offHeapBytes() {
-    return slots.store.offHeapBytes() + outgrown.stream().mapToLong(RowStore::offHeapBytes).sum();
+    Slots next = successor;
+    return slots.store.offHeapBytes()
+        + (next == null ? 0 : next.store.offHeapBytes())
+        + outgrown.stream().mapToLong(old -> old.store.offHeapBytes()).sum();
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     slots.store.close();
-    outgrown.forEach(RowStore::close);
+    Slots next = successor;
+    if (next != null) {
+      next.store.close();
+    }
+    outgrown.forEach(old -> old.store.close());
   }
 }

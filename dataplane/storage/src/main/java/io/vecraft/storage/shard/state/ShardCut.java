@@ -85,11 +85,14 @@ public final class ShardCut implements AutoCloseable {
         .with(named.write(directory, generation));
   }
 
-  /** Lets the shard free the index segments that merges have replaced since, and build graphs. */
+  /**
+   * Lets the shard free the tables and index segments that were replaced since, and build graphs.
+   */
   @Override
   public void close() {
     announcements.forEach(Runnable::run);
     metadata.ifPresent(MetadataIndex.Cut::close);
+    ids.close();
   }
 
   /**
