@@ -28,6 +28,9 @@ import java.util.function.BooleanSupplier;
  * copy. Lists and the table that finds nodes are made from them. Lists take memory once there are
  * copies, the table once a vector is linked.
  *
+ * <p>After a start the table is filled in steps. Invariant: nothing is looked up in it, and so no
+ * vector is linked, until it has all stored nodes.
+ *
  * <p>Lists are read without a lock; all else holds the lock of this object.
  */
 final class Copies implements AutoCloseable {
@@ -42,6 +45,9 @@ final class Copies implements AutoCloseable {
   private static final int NEXT = 0;
   private static final int PREVIOUS = Integer.BYTES;
 
+  /** The vectors that one step enters into the table after a start. */
+  static final int RESTORED_PER_STEP = 4096;
+
   private final Graph graph;
   private final FloatEncoding exact;
   private final RowStore nodes;
@@ -52,6 +58,9 @@ final class Copies implements AutoCloseable {
 
   /** Vectors that the index was opened with. */
   private int restored;
+
+  /** The last of those that the table still lacks; written under the lock of this object. */
+  private volatile int unrestored;
 
   private volatile boolean any;
 
@@ -87,6 +96,7 @@ final class Copies implements AutoCloseable {
 
   private synchronized void restoreLists(int count) {
     restored = count;
+    unrestored = count;
     for (int copy = graph.nextCopy(0, count);
         copy < count;
         copy = graph.nextCopy(copy + 1, count)) {
@@ -158,6 +168,7 @@ final class Copies implements AutoCloseable {
   }
 
   private int key(int ordinal, VectorEncoding encoding) {
+    restoreAll();
     int key = exact.key(ordinal);
     if (encoding == exact) {
       return key;
@@ -169,17 +180,37 @@ final class Copies implements AutoCloseable {
   }
 
   private NodeTable table() {
-    if (table.isPresent()) {
-      return table.get();
+    if (table.isEmpty()) {
+      table = Optional.of(new NodeTable(nodes, restored));
     }
-    NodeTable made = new NodeTable(nodes);
-    table = Optional.of(made);
-    for (int node = 0; node < restored; node++) {
-      if (graph.isNode(node) && nodes.getInt(node, 0) != 0) {
-        made.add(node);
+    return table.get();
+  }
+
+  /** Whether the table has the nodes that the index was opened with. */
+  boolean isRestored() {
+    return unrestored == 0;
+  }
+
+  /** Enters the next of those nodes into the table. */
+  synchronized void restoreNext() {
+    int node = restored - unrestored;
+    int end = node + Math.min(unrestored, RESTORED_PER_STEP);
+    try {
+      for (; node < end; node++) {
+        if (graph.isNode(node) && nodes.getInt(node, 0) != 0) {
+          table().add(node);
+        }
       }
+    } finally {
+      // A damaged block ends the loop, and no node may be entered twice.
+      unrestored = restored - node;
     }
-    return made;
+  }
+
+  private void restoreAll() {
+    while (!isRestored()) {
+      restoreNext();
+    }
   }
 
   /** Makes a vector a copy of a node in the graph. */
@@ -281,6 +312,7 @@ final class Copies implements AutoCloseable {
       if (!graph.isNode(node) || nodes.getInt(node, 0) != 0) {
         continue;
       }
+      restoreAll();
       int key = exact.key(node);
       synchronized (this) {
         if (table().find(key, node, exact) != NodeTable.NONE) {

@@ -344,6 +344,25 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     linked.addAndGet(count);
   }
 
+  /**
+   * Does a short step of what the first link or build after a start would otherwise do at once: it
+   * fills the table that finds equal vectors. Does nothing while no vector waits.
+   *
+   * @return whether further steps are needed
+   */
+  public boolean prepareLinks() {
+    if (copies.isRestored() || linked.get() == size) {
+      return false;
+    }
+    Scratch scratch = changes.borrow();
+    try {
+      copies.restoreNext();
+      return !copies.isRestored();
+    } finally {
+      scratch.giveBack();
+    }
+  }
+
   /** Puts a stored vector into the graph; runs beside searches and other links; idempotent. */
   public void link(int ordinal) {
     Objects.checkIndex(ordinal, size);

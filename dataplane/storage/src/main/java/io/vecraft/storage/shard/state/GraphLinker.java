@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 public final class GraphLinker {
   private static final int LINKS_PER_TURN = 32;
 
-  /** A step of the review may scan all vectors, while other shards, writes or a stop wait. */
+  /** Steps may wait for the disk, while other shards, writes or a stop wait. */
   static final Duration TURN = Duration.ofMillis(100);
 
   private static final Duration STALL = Duration.ofSeconds(30);
@@ -200,7 +200,7 @@ public final class GraphLinker {
     try {
       // In turns with links, or searches would do without the codes as long as an import lasts.
       boolean encoded = index.encodeNext();
-      if (index.builds().step()) {
+      if (index.prepareLinks() || index.builds().step()) {
         steppedNanos = System.nanoTime();
         return true;
       }
