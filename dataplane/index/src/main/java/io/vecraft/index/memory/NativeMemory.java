@@ -63,7 +63,7 @@ final class NativeMemory {
     return CALLS.filter(Calls::linux).flatMap(calls -> calls.map(arena, bytes));
   }
 
-  private static MemorySegment allocateAlone(Arena arena, long bytes) {
+  static MemorySegment allocateAlone(Arena arena, long bytes) {
     return CALLS
         .flatMap(calls -> calls.map(arena, bytes))
         .orElseGet(() -> arena.allocate(bytes, 64));

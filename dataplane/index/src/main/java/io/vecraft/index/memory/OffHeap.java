@@ -29,6 +29,12 @@ public final class OffHeap {
     return arena.allocate(bytes, alignment);
   }
 
+  /** The same for much memory, which the system zeroes page by page when it is first touched. */
+  public static MemorySegment allocateLazily(Arena arena, long bytes) {
+    count(bytes);
+    return NativeMemory.allocateAlone(arena, bytes);
+  }
+
   /** Counts {@link NativeMemory} that is about to be written, and so to be committed. */
   static void count(long bytes) {
     TAKEN.add(bytes);

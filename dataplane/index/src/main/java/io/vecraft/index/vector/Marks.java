@@ -15,9 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Those of small indexes are in an array, which is faster until the code is compiled. Larger
  * ones are outside the heap, so that its size does not depend on that of the shards.
+ *
+ * <p>An epoch returns after 255 walks. No walk clears all marks: each clears every 255th block,
+ * beginning with that of its epoch. Invariant: when a walk begins, no mark has its epoch, because
+ * every block has been cleared since the last walk with that epoch.
  */
 final class Marks {
   static final int IN_HEAP_MAX = 1 << 20;
+
+  static final int EPOCHS = 255;
+  static final int BLOCK_BYTES = 16 << 10;
 
   private static final int SPARE_MIN = 1 << 10;
   private static final byte[] NO_ARRAY = {};
@@ -29,8 +36,11 @@ final class Marks {
   private MemorySegment all = MemorySegment.ofArray(array);
   private @Nullable Arena arena;
 
-  /** Marks from here on are zero. */
+  /** The largest room of the walks since the first epoch. */
   private int used;
+
+  /** The same for the 255 walks before. Marks beyond both are zero. */
+  private int usedBefore;
 
   /** Marks that this walk may set without growing. */
   private int room;
@@ -51,9 +61,20 @@ final class Marks {
   void newWalk(int size) {
     epoch++;
     if (epoch == 0) {
-      all.asSlice(0, used).fill((byte) 0);
+      usedBefore = used;
       used = 0;
       epoch = 1;
+    }
+    // Growing now needs no copy, unlike growing for vectors that are appended during the walk.
+    if (size + SPARE_MIN + (size >>> 4) > all.byteSize()) {
+      used = 0;
+      usedBefore = 0;
+      grow(size + SPARE_MIN);
+    }
+    int end = Math.max(used, usedBefore);
+    int first = (Byte.toUnsignedInt(epoch) - 1) * BLOCK_BYTES;
+    for (int at = first; at < end; at += EPOCHS * BLOCK_BYTES) {
+      all.asSlice(at, Math.min(BLOCK_BYTES, end - at)).fill((byte) 0);
     }
     makeRoom(size);
   }
@@ -109,12 +130,14 @@ final class Marks {
   private void makeRoom(int size) {
     room = size + SPARE_MIN;
     if (room > all.byteSize()) {
-      grow(room + (room >>> 3));
+      grow(room);
     }
     used = Math.max(used, room);
   }
 
-  private void grow(int bytes) {
+  /** Keeps the marks of the present walk, and perhaps others. */
+  private void grow(int needed) {
+    int bytes = needed + (needed >>> 2);
     MemorySegment before = all.asSlice(0, used);
     Arena outgrown = arena;
     if (bytes <= IN_HEAP_MAX) {
@@ -122,7 +145,7 @@ final class Marks {
       all = MemorySegment.ofArray(array);
     } else {
       arena = Arena.ofShared();
-      all = OffHeap.allocate(arena, bytes);
+      all = OffHeap.allocateLazily(arena, bytes);
       array = NO_ARRAY;
     }
     all.copyFrom(before);

@@ -1,5 +1,6 @@
 package io.vecraft.index.vector;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -27,6 +28,28 @@ class MarksTest {
       assertThat(seen).allMatch(marks::seen);
     }
     assertThat(marks.segment().isNative()).isTrue();
+  }
+
+  /** Walks of a small index in between must clear the marks of the large one too. */
+  @Test
+  void aWalkClearsItsShareAndAllAreClearedBeforeAnEpochReturns() {
+    int blocks = 2 * Marks.EPOCHS;
+    int size = blocks * Marks.BLOCK_BYTES;
+    var marks = new Marks();
+    for (int walk = 0; walk < 100; walk++) {
+      marks.newWalk(size);
+    }
+    for (int block = 0; block < blocks; block++) {
+      marks.see(block * Marks.BLOCK_BYTES);
+    }
+    for (int walk = 1; walk <= Marks.EPOCHS; walk++) {
+      marks.newWalk(10);
+      int cleared = 0;
+      for (long at = 0; at < size; at += Marks.BLOCK_BYTES) {
+        cleared += marks.segment().get(JAVA_BYTE, at) == 0 ? 1 : 0;
+      }
+      assertThat(cleared).isEqualTo(2 * walk);
+    }
   }
 
   @Test
