@@ -1,6 +1,7 @@
 package io.vecraft.index.vector;
 
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -9,14 +10,14 @@ import java.util.concurrent.locks.ReentrantLock;
  * index measures that itself, whenever it has grown by half.
  *
  * <ol>
- *   <li>A probe takes a current vector as its query, and hides that node from the walk.
+ *   <li>A {@link Probe} takes a current vector as its query, and hides that node from the walk.
  *   <li>It counts how many of a scan's results the walk misses, on one level of effort after the
  *       other until it misses none.
  *   <li>The index stays on level 0 unless that misses clearly too many. Then it takes the lowest
  *       level that misses few.
  * </ol>
  *
- * <p>Thread-safe; one probe runs at a time.
+ * <p>Thread-safe; one probe runs at a time, in short steps.
  */
 final class Effort {
   static final int LEVEL_MAX = 8;
@@ -68,6 +69,7 @@ final class Effort {
   // Guarded by probing.
   private final int[] missed = new int[LEVEL_MAX + 1];
   private int probes;
+  private Optional<Probe> running = Optional.empty();
 
   Effort(Graph graph, FloatEncoding exact, Copies copies, Measured measured) {
     this.copies = copies;
@@ -108,7 +110,7 @@ final class Effort {
   }
 
   /**
-   * Runs a probe; false if none is due, or another thread runs one.
+   * Runs a step of a probe; false if none is due, or another thread runs one.
    *
    * @param current accepts the vectors that searches of the present may find
    */
@@ -121,14 +123,17 @@ final class Effort {
         return false;
       }
       forgetOutdatedProbes();
-      probes++;
-      // The next current node would often be the same one, behind a long run of ended ones.
-      for (int draw = 0; draw < DRAWS_MAX; draw++) {
-        int node = nodeFrom((int) ((probes + draw * PROBES) * GOLDEN_RATIO % 1 * linked), size);
-        if (node != Graph.NO_NODE && current.accepts(node)) {
-          probe(scratch, node, size, current);
-          break;
+      if (running.isEmpty()) {
+        probes++;
+        running = draw(scratch, linked, size, current);
+      }
+      if (running.isPresent()) {
+        Probe probe = running.get();
+        if (!probe.scanNext(scratch, size)) {
+          return true;
         }
+        running = Optional.empty();
+        countMissed(scratch, probe);
       }
       if (probes >= PROBES || (probes == PROBES_MIN && missedShare(0) <= FEW)) {
         conclude(linked);
@@ -155,12 +160,26 @@ final class Effort {
 
   private void forgetProbes() {
     probes = 0;
+    running = Optional.empty();
     Arrays.fill(missed, 0);
+  }
+
+  private Optional<Probe> draw(Scratch scratch, int linked, int size, OrdinalFilter current) {
+    // The next current node would often be the same one, behind a long run of ended ones.
+    for (int draw = 0; draw < DRAWS_MAX; draw++) {
+      int node = nodeFrom((int) ((probes + draw * PROBES) * GOLDEN_RATIO % 1 * linked), size);
+      if (node != Graph.NO_NODE && current.accepts(node)) {
+        var parts = new IndexParts(graph, exact, copies, size);
+        return Optional.of(new Probe(parts, scratch.access.config().dimension(), node, K, current));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The next node that can be hidden without hiding other vectors. */
   private int nodeFrom(int first, int size) {
-    for (int ordinal = first; ordinal < size; ordinal++) {
+    int end = Math.min(size, first + Probe.SLICE);
+    for (int ordinal = first; ordinal < end; ordinal++) {
       if (graph.isNode(ordinal)
           && graph.level(ordinal) == 0
           && ordinal != graph.entry()
@@ -171,22 +190,10 @@ final class Effort {
     return Graph.NO_NODE;
   }
 
-  private void probe(Scratch scratch, int node, int size, OrdinalFilter current) {
-    float[] query = new float[scratch.access.config().dimension()];
-    exact.read(node, query);
-    OrdinalFilter others =
-        ordinal -> ordinal != node && graph.isLinked(ordinal) && current.accepts(ordinal);
-    var search = new IndexSearch(scratch, exact, copies, size, query, K, others);
-    float[] nearest =
-        search.scanFilteringLate(IntIterator.range(0, size), graph::isLinked).distances();
-    scratch.hide(node);
+  private void countMissed(Scratch scratch, Probe probe) {
     for (int level = 0; level <= LEVEL_MAX; level++) {
-      int lacking = nearest.length;
-      for (float distance :
-          search.search(K, VectorIndex.EF_AUTO, level, WalkLimit.NONE, true).distances()) {
-        lacking -= distance <= nearest[nearest.length - 1] ? 1 : 0;
-      }
-      if (lacking <= 0) {
+      int lacking = probe.missed(scratch, level);
+      if (lacking == 0) {
         return;
       }
       missed[level] += lacking;

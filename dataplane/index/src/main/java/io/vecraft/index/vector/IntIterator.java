@@ -11,6 +11,22 @@ public interface IntIterator {
   /** The next ordinal; only after {@link #hasNext}. */
   int next();
 
+  /** These ordinals, and then those of another iterator. */
+  default IntIterator then(IntIterator rest) {
+    IntIterator first = this;
+    return new IntIterator() {
+      @Override
+      public boolean hasNext() {
+        return first.hasNext() || rest.hasNext();
+      }
+
+      @Override
+      public int next() {
+        return first.hasNext() ? first.next() : rest.next();
+      }
+    };
+  }
+
   /** The ordinals {@code from} to {@code to - 1}. */
   static IntIterator range(int from, int to) {
     return new IntIterator() {

@@ -106,7 +106,7 @@ final class Upkeep {
     return Math.max(older ? unreviewed.get() : 0, unmeasured && (older || isNew) ? 1 : 0);
   }
 
-  /** Reviews a node or runs a probe; false if nothing is left for this thread. */
+  /** Reviews a node or continues a probe; false if nothing is left for this thread. */
   boolean next(Scratch scratch, int linked, int size, OrdinalFilter current) {
     int ordinal = next.getAndUpdate(present -> Math.min(doubtful, present + 1));
     if (ordinal == doubtful) {
