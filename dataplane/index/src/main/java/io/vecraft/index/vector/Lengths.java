@@ -4,8 +4,7 @@ import java.util.Arrays;
 
 /**
  * The squared lengths of stored vectors, computed when they are first needed, and how much they
- * differ. Threads may compute one twice, or lose it when the array grows; they always get the same
- * number.
+ * differ. Threads may compute one twice, and always get the same number.
  */
 final class Lengths {
   /**
@@ -22,11 +21,17 @@ final class Lengths {
   /** The sample is taken again when the vectors have grown by one of so many parts. */
   private static final int GROWTH_PARTS = 8;
 
+  private static final int PAGE_SHIFT = 10;
+  private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
+
+  /** Stands for a page that no thread has needed yet. */
+  private static final float[] NO_PAGE = {};
+
   private final FloatEncoding exact;
   private final int dimension;
 
-  /** By ordinal; 0 where it is not known. */
-  private volatile float[] known = {};
+  /** By ordinal, in pages, so that growing copies no lengths; 0 where it is not known. */
+  private volatile float[][] known = {};
 
   private volatile Sample sample = new Sample(-1, 0, 0, 0);
 
@@ -53,14 +58,17 @@ final class Lengths {
 
     /** Above 0, also for a vector of zeros. */
     float squared(int ordinal) {
-      float[] all = known;
-      if (ordinal >= all.length) {
-        all = grow(ordinal);
+      float[][] pages = known;
+      int number = ordinal >>> PAGE_SHIFT;
+      int at = ordinal & PAGE_MASK;
+      float[] page = number < pages.length ? pages[number] : NO_PAGE;
+      if (at >= page.length) {
+        page = addPage(number);
       }
-      if (all[ordinal] == 0) {
-        all[ordinal] = compute(ordinal);
+      if (page[at] == 0) {
+        page[at] = compute(ordinal);
       }
-      return all[ordinal];
+      return page[at];
     }
 
     /** Whether a vector has to be linked as one among vectors of different lengths. */
@@ -146,10 +154,17 @@ final class Lengths {
     }
   }
 
-  private synchronized float[] grow(int ordinal) {
-    if (ordinal >= known.length) {
-      known = Arrays.copyOf(known, ordinal + ordinal / 2 + 1);
+  private synchronized float[] addPage(int number) {
+    float[][] pages = known;
+    if (number >= pages.length) {
+      int present = pages.length;
+      pages = Arrays.copyOf(pages, number + number / 2 + 1);
+      Arrays.fill(pages, present, pages.length, NO_PAGE);
+      known = pages;
     }
-    return known;
+    if (pages[number].length == 0) {
+      pages[number] = new float[PAGE_MASK + 1];
+    }
+    return pages[number];
   }
 }
