@@ -18,6 +18,9 @@ import org.roaringbitmap.RoaringBitmap;
 final class VisibleVersions {
   private static final Moment EMPTY = new Moment(0, new Container[0]);
 
+  /** So many rows are added at once if each creates a record. It divides the size of a block. */
+  static final int RUN = 256;
+
   private final VersionTable rows;
 
   // A race between reads only repeats some of the work.
@@ -78,13 +81,25 @@ final class VisibleVersions {
     Arrays.setAll(
         blocks, block -> block < from.blocks.length ? from.blocks[block] : new ArrayContainer());
     var own = new OwnBlocks();
-    for (int row = from.end; row < end; row++) {
-      step(blocks, own, row, true);
+    int next = from.end;
+    while (next < end) {
+      if (next % RUN == 0 && end - next >= RUN && createsRecords(next)) {
+        int first = next & 0xFFFF;
+        blocks[next >>> 16] = owned(blocks, own, next >>> 16).iadd(first, first + RUN);
+        next += RUN;
+      } else {
+        step(blocks, own, next++, true);
+      }
     }
     for (int row = from.end - 1; row >= end; row--) {
       step(blocks, own, row, false);
     }
     return new Moment(end, blocks);
+  }
+
+  /** Whether each row of a run adds a record, so that it is a version and ends no other. */
+  private boolean createsRecords(int first) {
+    return rows.live(first + RUN - 1) - (first == 0 ? 0 : rows.live(first - 1)) == RUN;
   }
 
   /** The blocks that a new moment no longer shares with the one that it is derived from. */
@@ -116,13 +131,17 @@ final class VisibleVersions {
     if (!rows.isVersion(row)) {
       return;
     }
-    int block = row >>> 16;
+    Container block = owned(blocks, own, row >>> 16);
+    blocks[row >>> 16] = exists ? block.add((char) row) : block.remove((char) row);
+  }
+
+  private static Container owned(Container[] blocks, OwnBlocks own, int block) {
     if (own.add(block)) {
       // Runs would be split by each ended version, and become ever slower.
       long[] bits = new long[(1 << 16) / Long.SIZE];
       blocks[block].copyBitmapTo(bits, 0);
       blocks[block] = new BitmapContainer(bits, -1).repairAfterLazy();
     }
-    blocks[block] = exists ? blocks[block].add((char) row) : blocks[block].remove((char) row);
+    return blocks[block];
   }
 }

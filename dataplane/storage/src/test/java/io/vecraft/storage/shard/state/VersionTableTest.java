@@ -7,6 +7,7 @@ import io.vecraft.storage.shard.format.RowKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
 
 /** A row that breaks the order of the table is caught when it is written. */
 class VersionTableTest {
@@ -32,6 +33,24 @@ class VersionTableTest {
   @Test
   void rowsOfOneRecordBeginTogether() {
     assertThat(append(20, NONE, RowKind.CREATED)).isEqualTo(2);
+  }
+
+  @Test
+  void runsOfNewRecordsAreVisibleLikeSingleOnes() {
+    var expected = RoaringBitmap.bitmapOf(1);
+    while (table.size() < 70_000) {
+      int row = table.size();
+      if (row % (10 * VisibleVersions.RUN + 1) == 0) {
+        append(30, row - 300, RowKind.DELETED);
+        expected.remove(row - 300);
+      } else {
+        expected.add(append(30, NONE, RowKind.CREATED));
+      }
+      if (row == 1_000) {
+        assertThat(table.at(30)).isEqualTo(expected);
+      }
+    }
+    assertThat(table.at(30)).isEqualTo(expected);
   }
 
   @Test
