@@ -63,6 +63,7 @@ public final class FakeShard implements ShardReader {
   public volatile long frontier;
   public volatile long safePoint;
   public volatile int unlinked;
+  public volatile int localRecords;
   public volatile long currentFrom;
   public volatile Optional<String> damage = Optional.empty();
   public volatile boolean paused;
@@ -112,6 +113,11 @@ public final class FakeShard implements ShardReader {
   @Override
   public int unlinkedVectors() {
     return unlinked;
+  }
+
+  @Override
+  public int localRecords() {
+    return localRecords;
   }
 
   @Override

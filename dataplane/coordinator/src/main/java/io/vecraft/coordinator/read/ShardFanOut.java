@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Runs the parts of a read on the shards of its plan.
  *
- * <p>In one process one after the other on the caller's thread: a part is short, and another thread
- * would only wait for the same cores. Where replicas are in other processes all at the same time
+ * <p>In one process they run one after the other on the caller's thread, with the help of {@link
+ * IdleCores} for large searches. Where replicas are in other processes all run at the same time
  * ({@link HedgedParts}). Either way a replica that fails is replaced by another one. Safe for
  * concurrent use.
  */
@@ -122,12 +123,22 @@ final class ShardFanOut {
             .read(targets);
       }
     }
-    var results = new ArrayList<Result<T>>(targets.size());
-    for (Target target : targets) {
+    IntFunction<T> parts = i -> here(plan, targets.get(i), deadline, part);
+    IdleCores cores = IdleCores.OF_PROCESS;
+    cores.enter();
+    try {
+      boolean shares = cores.wouldHelp(targets, kind);
+      return collect(targets.size(), shares ? cores.share(targets.size(), parts) : parts, needsAll);
+    } finally {
+      cores.leave();
+    }
+  }
+
+  private static <T> List<Result<T>> collect(int count, IntFunction<T> parts, boolean needsAll) {
+    var results = new ArrayList<Result<T>>(count);
+    for (int i = 0; i < count; i++) {
       try {
-        deadline.check("reading the shards");
-        results.add(
-            new Result<>(Optional.of(here(plan, target, deadline, part)), Optional.empty()));
+        results.add(new Result<>(Optional.of(parts.apply(i)), Optional.empty()));
       } catch (VecraftException e) {
         results.add(new Result<>(Optional.empty(), Optional.of(e)));
         if (needsAll) {
@@ -141,6 +152,7 @@ final class ShardFanOut {
   /** A part of a shard in this process. */
   private <T> T here(
       ReadPlan plan, Target target, Deadline deadline, BiFunction<Target, ShardReader, T> part) {
+    deadline.check("reading the shards");
     try {
       return counted(target, target.reader(), part);
     } catch (VecraftException e) {

@@ -157,7 +157,7 @@ final class ShardRounds implements Shards {
   }
 
   /** Hedging compares a round with others that take about as long. */
-  private static PartKind kind(Collection<ShardTasks> round) {
+  static PartKind kind(Collection<ShardTasks> round) {
     PartKind kind = PartKind.QUERY_LOOKUP;
     for (ShardTask task : round.iterator().next().getTasksList()) {
       if (task.hasCount() || task.hasFacet() || task.hasOrder() || task.getNearest().getExact()) {

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntFunction;
 
 /**
  * The rounds of a short query, as plain calls of shards in this process. It tries no other replica
@@ -63,17 +65,33 @@ final class ShortRounds implements Shards {
 
   @Override
   public Map<Integer, TaskResults> run(Map<Integer, ShardTasks> tasks) {
-    var results = new HashMap<Integer, TaskResults>();
+    var targets = new ArrayList<ReadPlan.Target>(tasks.size());
     for (ReadPlan.Target target : plan.targets()) {
-      ShardTasks own = tasks.get(target.id().shard());
-      if (own != null) {
-        results.put(
-            target.id().shard(),
-            RecordReader.of(target.reader(), plan.tenant())
-                .runAtOnce(own, plan.asOf(), deadline, ShortReads.postingsPerShard(plan))
-                .orElseThrow(NotShort::new));
+      if (tasks.containsKey(target.id().shard())) {
+        targets.add(target);
       }
     }
-    return results;
+    IdleCores cores = IdleCores.OF_PROCESS;
+    cores.enter();
+    try {
+      IntFunction<TaskResults> parts = i -> ask(targets.get(i), tasks);
+      if (targets.size() > 1 && cores.wouldHelp(targets, ShardRounds.kind(tasks.values()))) {
+        parts = cores.share(targets.size(), parts);
+      }
+      var results = new HashMap<Integer, TaskResults>();
+      for (int i = 0; i < targets.size(); i++) {
+        results.put(targets.get(i).id().shard(), parts.apply(i));
+      }
+      return results;
+    } finally {
+      cores.leave();
+    }
+  }
+
+  private TaskResults ask(ReadPlan.Target target, Map<Integer, ShardTasks> tasks) {
+    ShardTasks own = Objects.requireNonNull(tasks.get(target.id().shard()));
+    return RecordReader.of(target.reader(), plan.tenant())
+        .runAtOnce(own, plan.asOf(), deadline, ShortReads.postingsPerShard(plan))
+        .orElseThrow(NotShort::new);
   }
 }

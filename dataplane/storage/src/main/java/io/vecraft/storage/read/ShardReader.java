@@ -111,6 +111,11 @@ public interface ShardReader extends RecordReader {
     return 0;
   }
 
+  /** The records that it has now; 0 in another process. */
+  default int localRecords() {
+    return 0;
+  }
+
   /** The records that wait for the vectors of their texts, by column. It never blocks. */
   default Map<String, Integer> pending() {
     return Map.of();

@@ -431,6 +431,11 @@ public final class ShardReplica extends ReplicaReads {
   }
 
   @Override
+  public int localRecords() {
+    return measure(ShardState::records).orElse(0);
+  }
+
+  @Override
   public Map<String, Integer> pending() {
     return measure(state -> state.named().pending()).orElse(Map.of());
   }
