@@ -26,22 +26,19 @@ public final class EngineConfigs {
    */
   public static JournalConfig journal(
       Path directory, Partitions partitions, Map<EngineLimit, Long> limits, long bytesMax) {
-    JournalLimits defaults = JournalLimits.DEFAULTS;
     return JournalConfig.defaults(directory)
         .withPartitions(partitions)
         .withDedup(
             Duration.ofSeconds(value(limits, EngineLimit.DEDUP_WINDOW_S)),
             value(limits, EngineLimit.DEDUP_BYTES))
         .withLimits(
-            new JournalLimits(
-                value(limits, EngineLimit.APPEND_BYTES),
-                defaults.batchBytes(),
-                value(limits, EngineLimit.JOURNAL_IN_FLIGHT_BYTES),
-                bytesMax,
-                value(limits, EngineLimit.DISK_RESERVE_BYTES),
-                value(limits, EngineLimit.TAIL_CACHE_BYTES),
-                defaults.pullBytes(),
-                (int) value(limits, EngineLimit.JOURNAL_TAILS)));
+            JournalLimits.DEFAULTS
+                .withAppendBytes(value(limits, EngineLimit.APPEND_BYTES))
+                .withInFlightBytes(value(limits, EngineLimit.JOURNAL_IN_FLIGHT_BYTES))
+                .withDiskBytes(bytesMax)
+                .withDiskReserveBytes(value(limits, EngineLimit.DISK_RESERVE_BYTES))
+                .withTailCacheBytes(value(limits, EngineLimit.TAIL_CACHE_BYTES))
+                .withTails((int) value(limits, EngineLimit.JOURNAL_TAILS)));
   }
 
   /** Settings of a query processor. */

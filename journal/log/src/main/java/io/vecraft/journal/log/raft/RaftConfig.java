@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Settings of a node that replicates partitions; immutable.
@@ -100,129 +101,99 @@ public record RaftConfig(
   }
 
   public RaftConfig withElectionTimeout(Duration min, Duration max) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        min,
-        max,
-        entryBytes,
-        pendingBytes,
-        pendingEntries,
-        checkpointBytes,
-        checkpointEntries,
-        logBytes,
-        reserveBytes,
-        tls);
+    return with(c -> {
+      c.electionTimeoutMin = min;
+      c.electionTimeoutMax = max;
+    });
   }
 
   public RaftConfig withEntryBytes(int value) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        value,
-        Math.max(pendingBytes, value),
-        pendingEntries,
-        checkpointBytes,
-        checkpointEntries,
-        logBytes,
-        reserveBytes,
-        tls);
+    return with(c -> {
+      c.entryBytes = value;
+      c.pendingBytes = Math.max(pendingBytes, value);
+    });
   }
 
   public RaftConfig withCheckpoint(long bytes, int entries) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        entryBytes,
-        pendingBytes,
-        pendingEntries,
-        bytes,
-        entries,
-        logBytes,
-        reserveBytes,
-        tls);
+    return with(c -> {
+      c.checkpointBytes = bytes;
+      c.checkpointEntries = entries;
+    });
   }
 
   public RaftConfig withLogBytes(long value) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        entryBytes,
-        pendingBytes,
-        pendingEntries,
-        checkpointBytes,
-        checkpointEntries,
-        value,
-        reserveBytes,
-        tls);
+    return with(c -> c.logBytes = value);
   }
 
   public RaftConfig withReserveBytes(long value) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        entryBytes,
-        pendingBytes,
-        pendingEntries,
-        checkpointBytes,
-        checkpointEntries,
-        logBytes,
-        value,
-        tls);
+    return with(c -> c.reserveBytes = value);
   }
 
   /** Of one partition; not less than an entry takes. */
   public RaftConfig withPendingBytes(long value) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        entryBytes,
-        Math.max(value, entryBytes),
-        pendingEntries,
-        checkpointBytes,
-        checkpointEntries,
-        logBytes,
-        reserveBytes,
-        tls);
+    return with(c -> c.pendingBytes = Math.max(value, entryBytes));
   }
 
   public RaftConfig withTls(Optional<RaftTls> value) {
-    return new RaftConfig(
-        self,
-        members,
-        clusterId,
-        directory,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        entryBytes,
-        pendingBytes,
-        pendingEntries,
-        checkpointBytes,
-        checkpointEntries,
-        logBytes,
-        reserveBytes,
-        value);
+    return with(c -> c.tls = value);
+  }
+
+  private RaftConfig with(Consumer<Change> change) {
+    var changed = new Change(this);
+    change.accept(changed);
+    return changed.done();
+  }
+
+  /** The settings while some of them are changed. */
+  private static final class Change {
+    private RaftMember self;
+    private List<RaftMember> members;
+    private UUID clusterId;
+    private Path directory;
+    private Duration electionTimeoutMin;
+    private Duration electionTimeoutMax;
+    private int entryBytes;
+    private long pendingBytes;
+    private int pendingEntries;
+    private long checkpointBytes;
+    private int checkpointEntries;
+    private long logBytes;
+    private long reserveBytes;
+    private Optional<RaftTls> tls;
+
+    Change(RaftConfig from) {
+      self = from.self;
+      members = from.members;
+      clusterId = from.clusterId;
+      directory = from.directory;
+      electionTimeoutMin = from.electionTimeoutMin;
+      electionTimeoutMax = from.electionTimeoutMax;
+      entryBytes = from.entryBytes;
+      pendingBytes = from.pendingBytes;
+      pendingEntries = from.pendingEntries;
+      checkpointBytes = from.checkpointBytes;
+      checkpointEntries = from.checkpointEntries;
+      logBytes = from.logBytes;
+      reserveBytes = from.reserveBytes;
+      tls = from.tls;
+    }
+
+    RaftConfig done() {
+      return new RaftConfig(
+          self,
+          members,
+          clusterId,
+          directory,
+          electionTimeoutMin,
+          electionTimeoutMax,
+          entryBytes,
+          pendingBytes,
+          pendingEntries,
+          checkpointBytes,
+          checkpointEntries,
+          logBytes,
+          reserveBytes,
+          tls);
+    }
   }
 }

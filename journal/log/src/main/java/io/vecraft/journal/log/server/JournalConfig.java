@@ -5,6 +5,7 @@ import io.vecraft.journal.log.partition.PartitionSettings;
 import io.vecraft.journal.log.segment.SegmentSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Settings of a journal server; immutable.
@@ -68,87 +69,30 @@ public record JournalConfig(
   }
 
   public JournalConfig withPartitions(Partitions value) {
-    return new JournalConfig(
-        directory,
-        value,
-        segmentBytes,
-        segmentAge,
-        dedupWindow,
-        dedupBytes,
-        limits,
-        scrubEvery,
-        acceptLoss,
-        space);
+    return with(c -> c.partitions = value);
   }
 
   public JournalConfig withSegmentBytes(long value) {
-    return new JournalConfig(
-        directory,
-        partitions,
-        value,
-        segmentAge,
-        dedupWindow,
-        dedupBytes,
-        limits,
-        scrubEvery,
-        acceptLoss,
-        space);
+    return with(c -> c.segmentBytes = value);
   }
 
   public JournalConfig withDedup(Duration window, long bytes) {
-    return new JournalConfig(
-        directory,
-        partitions,
-        segmentBytes,
-        segmentAge,
-        window,
-        bytes,
-        limits,
-        scrubEvery,
-        acceptLoss,
-        space);
+    return with(c -> {
+      c.dedupWindow = window;
+      c.dedupBytes = bytes;
+    });
   }
 
   public JournalConfig withLimits(JournalLimits value) {
-    return new JournalConfig(
-        directory,
-        partitions,
-        segmentBytes,
-        segmentAge,
-        dedupWindow,
-        dedupBytes,
-        value,
-        scrubEvery,
-        acceptLoss,
-        space);
+    return with(c -> c.limits = value);
   }
 
   public JournalConfig withAcceptLoss(boolean value) {
-    return new JournalConfig(
-        directory,
-        partitions,
-        segmentBytes,
-        segmentAge,
-        dedupWindow,
-        dedupBytes,
-        limits,
-        scrubEvery,
-        value,
-        space);
+    return with(c -> c.acceptLoss = value);
   }
 
   public JournalConfig withSpace(SpaceSettings value) {
-    return new JournalConfig(
-        directory,
-        partitions,
-        segmentBytes,
-        segmentAge,
-        dedupWindow,
-        dedupBytes,
-        limits,
-        scrubEvery,
-        acceptLoss,
-        value);
+    return with(c -> c.space = value);
   }
 
   /** Of a partition's segments. */
@@ -166,5 +110,52 @@ public record JournalConfig(
   /** Of a partition's decisions. */
   PartitionSettings partition(int number, ClusterIdentity identity) {
     return PartitionSettings.of(number, identity.partitions(), dedupWindow, dedupBytes);
+  }
+
+  private JournalConfig with(Consumer<Change> change) {
+    var changed = new Change(this);
+    change.accept(changed);
+    return changed.done();
+  }
+
+  /** The settings while some of them are changed. */
+  private static final class Change {
+    private Path directory;
+    private Partitions partitions;
+    private long segmentBytes;
+    private Duration segmentAge;
+    private Duration dedupWindow;
+    private long dedupBytes;
+    private JournalLimits limits;
+    private Duration scrubEvery;
+    private boolean acceptLoss;
+    private SpaceSettings space;
+
+    Change(JournalConfig from) {
+      directory = from.directory;
+      partitions = from.partitions;
+      segmentBytes = from.segmentBytes;
+      segmentAge = from.segmentAge;
+      dedupWindow = from.dedupWindow;
+      dedupBytes = from.dedupBytes;
+      limits = from.limits;
+      scrubEvery = from.scrubEvery;
+      acceptLoss = from.acceptLoss;
+      space = from.space;
+    }
+
+    JournalConfig done() {
+      return new JournalConfig(
+          directory,
+          partitions,
+          segmentBytes,
+          segmentAge,
+          dedupWindow,
+          dedupBytes,
+          limits,
+          scrubEvery,
+          acceptLoss,
+          space);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.journal.log.server;
 import io.vecraft.journal.log.segment.FileAccess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * What a journal server holds at most; all in bytes.
@@ -30,7 +31,15 @@ public record JournalLimits(
     int diskParts) {
   public static final JournalLimits DEFAULTS =
       new JournalLimits(
-          64L << 20, 1L << 20, 256L << 20, 1L << 40, 256L << 20, 16L << 20, 4L << 20, 1024);
+          /* appendBytes= */ 64L << 20,
+          /* batchBytes= */ 1L << 20,
+          /* inFlightBytes= */ 256L << 20,
+          /* diskBytes= */ 1L << 40,
+          /* diskReserveBytes= */ 256L << 20,
+          /* tailCacheBytes= */ 16L << 20,
+          /* pullBytes= */ 4L << 20,
+          /* tails= */ 1024,
+          /* diskParts= */ 1);
 
   /** Of a node with replicas: each partition has a buffer for the largest append. */
   public static final JournalLimits REPLICA_DEFAULTS = DEFAULTS.withAppendBytes(16L << 20);
@@ -49,28 +58,6 @@ public record JournalLimits(
     }
   }
 
-  /** Of a journal that may take its whole file system. */
-  public JournalLimits(
-      long appendBytes,
-      long batchBytes,
-      long inFlightBytes,
-      long diskBytes,
-      long diskReserveBytes,
-      long tailCacheBytes,
-      long pullBytes,
-      int tails) {
-    this(
-        appendBytes,
-        batchBytes,
-        inFlightBytes,
-        diskBytes,
-        diskReserveBytes,
-        tailCacheBytes,
-        pullBytes,
-        tails,
-        1);
-  }
-
   /** The most that the segments may take now. A file system can grow while it is in use. */
   long diskBytes(FileAccess files, Path directory) throws IOException {
     return diskParts == 1
@@ -79,41 +66,74 @@ public record JournalLimits(
   }
 
   public JournalLimits withDiskParts(int value) {
-    return new JournalLimits(
-        appendBytes,
-        batchBytes,
-        inFlightBytes,
-        diskBytes,
-        diskReserveBytes,
-        tailCacheBytes,
-        pullBytes,
-        tails,
-        value);
+    return with(c -> c.diskParts = value);
   }
 
   public JournalLimits withAppendBytes(long value) {
-    return new JournalLimits(
-        value,
-        batchBytes,
-        inFlightBytes,
-        diskBytes,
-        diskReserveBytes,
-        tailCacheBytes,
-        pullBytes,
-        tails,
-        diskParts);
+    return with(c -> c.appendBytes = value);
   }
 
   public JournalLimits withDiskBytes(long value) {
-    return new JournalLimits(
-        appendBytes,
-        batchBytes,
-        inFlightBytes,
-        value,
-        diskReserveBytes,
-        tailCacheBytes,
-        pullBytes,
-        tails,
-        diskParts);
+    return with(c -> c.diskBytes = value);
+  }
+
+  public JournalLimits withInFlightBytes(long value) {
+    return with(c -> c.inFlightBytes = value);
+  }
+
+  public JournalLimits withDiskReserveBytes(long value) {
+    return with(c -> c.diskReserveBytes = value);
+  }
+
+  public JournalLimits withTailCacheBytes(long value) {
+    return with(c -> c.tailCacheBytes = value);
+  }
+
+  public JournalLimits withTails(int value) {
+    return with(c -> c.tails = value);
+  }
+
+  private JournalLimits with(Consumer<Change> change) {
+    var changed = new Change(this);
+    change.accept(changed);
+    return changed.done();
+  }
+
+  /** The limits while some of them are changed. */
+  private static final class Change {
+    private long appendBytes;
+    private long batchBytes;
+    private long inFlightBytes;
+    private long diskBytes;
+    private long diskReserveBytes;
+    private long tailCacheBytes;
+    private long pullBytes;
+    private int tails;
+    private int diskParts;
+
+    Change(JournalLimits from) {
+      appendBytes = from.appendBytes;
+      batchBytes = from.batchBytes;
+      inFlightBytes = from.inFlightBytes;
+      diskBytes = from.diskBytes;
+      diskReserveBytes = from.diskReserveBytes;
+      tailCacheBytes = from.tailCacheBytes;
+      pullBytes = from.pullBytes;
+      tails = from.tails;
+      diskParts = from.diskParts;
+    }
+
+    JournalLimits done() {
+      return new JournalLimits(
+          appendBytes,
+          batchBytes,
+          inFlightBytes,
+          diskBytes,
+          diskReserveBytes,
+          tailCacheBytes,
+          pullBytes,
+          tails,
+          diskParts);
+    }
   }
 }

@@ -365,9 +365,13 @@ final class JournalServerTest {
 
   @Test
   void limitsAreBackPressureAndLeaveNothingBehind() {
-    JournalLimits d = JournalLimits.DEFAULTS;
-    var tight =
-        new JournalLimits(200, d.batchBytes(), d.inFlightBytes(), 1 << 10, 0, 0, d.pullBytes(), 1);
+    JournalLimits tight =
+        JournalLimits.DEFAULTS
+            .withAppendBytes(200)
+            .withDiskBytes(1 << 10)
+            .withDiskReserveBytes(0)
+            .withTailCacheBytes(0)
+            .withTails(1);
     restart(JournalConfig.defaults(directory).withLimits(tight));
     append(DATA, Appends.open(1, 0));
     Append large = Appends.of("large", Appends.upsert(1, 0, "large", 1000));
