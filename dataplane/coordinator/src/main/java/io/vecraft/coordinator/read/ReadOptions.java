@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.AliasGuard;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * How a read is to be done.
@@ -32,120 +33,45 @@ public record ReadOptions(
     Optional<String> tenant,
     boolean standby) {
 
-  /** With the serving embedding. */
-  public ReadOptions(
-      ConsistencyLevel level,
-      long maxStalenessMs,
-      long minRequiredStamp,
-      long sessionStamp,
-      OptionalLong asOf,
-      boolean allowPartial,
-      Deadline deadline,
-      AliasGuard aliases,
-      Optional<String> tenant) {
-    this(
-        level,
-        maxStalenessMs,
-        minRequiredStamp,
-        sessionStamp,
-        asOf,
-        allowPartial,
-        deadline,
-        aliases,
-        tenant,
-        false);
-  }
-
-  /** For a caller that may read every collection. */
-  public ReadOptions(
-      ConsistencyLevel level,
-      long maxStalenessMs,
-      long minRequiredStamp,
-      long sessionStamp,
-      OptionalLong asOf,
-      boolean allowPartial,
-      Deadline deadline) {
-    this(
-        level,
-        maxStalenessMs,
-        minRequiredStamp,
-        sessionStamp,
-        asOf,
-        allowPartial,
-        deadline,
-        AliasGuard.NONE,
-        Optional.empty());
-  }
-
   /** The same for the records of a tenant. */
   public ReadOptions ofTenant(Optional<String> other) {
-    return new ReadOptions(
-        level,
-        maxStalenessMs,
-        minRequiredStamp,
-        sessionStamp,
-        asOf,
-        allowPartial,
-        deadline,
-        aliases,
-        other,
-        standby);
+    return with(c -> c.tenant = other);
   }
 
   /** A read at the level with no further demands. */
   public static ReadOptions of(ConsistencyLevel level, Deadline deadline) {
-    return new ReadOptions(level, 0, 0, 0, OptionalLong.empty(), false, deadline);
+    return plain(level, OptionalLong.empty(), deadline);
   }
 
   /** A read at exactly that stamp. */
   public static ReadOptions asOf(long stamp, Deadline deadline) {
+    return plain(ConsistencyLevel.EVENTUAL, OptionalLong.of(stamp), deadline);
+  }
+
+  private static ReadOptions plain(ConsistencyLevel level, OptionalLong asOf, Deadline deadline) {
     return new ReadOptions(
-        ConsistencyLevel.EVENTUAL, 0, 0, 0, OptionalLong.of(stamp), false, deadline);
+        level, 0, 0, 0, asOf, false, deadline, AliasGuard.NONE, Optional.empty(), false);
   }
 
   /** A further part of the same caller's read, at exactly that stamp. */
   public ReadOptions at(long stamp) {
-    return new ReadOptions(
-        ConsistencyLevel.EVENTUAL,
-        0,
-        0,
-        0,
-        OptionalLong.of(stamp),
-        allowPartial,
-        deadline,
-        aliases,
-        tenant,
-        standby);
+    return with(c -> {
+      c.level = ConsistencyLevel.EVENTUAL;
+      c.maxStalenessMs = 0;
+      c.minRequiredStamp = 0;
+      c.sessionStamp = 0;
+      c.asOf = OptionalLong.of(stamp);
+    });
   }
 
   /** The same within a session. */
   public ReadOptions inSession(long stamp) {
-    return new ReadOptions(
-        level,
-        maxStalenessMs,
-        minRequiredStamp,
-        stamp,
-        asOf,
-        allowPartial,
-        deadline,
-        aliases,
-        tenant,
-        standby);
+    return with(c -> c.sessionStamp = stamp);
   }
 
   /** The same with another deadline. */
   ReadOptions until(Deadline other) {
-    return new ReadOptions(
-        level,
-        maxStalenessMs,
-        minRequiredStamp,
-        sessionStamp,
-        asOf,
-        allowPartial,
-        other,
-        aliases,
-        tenant,
-        standby);
+    return with(c -> c.deadline = other);
   }
 
   /**
@@ -153,16 +79,53 @@ public record ReadOptions(
    * shard would go unnoticed on later pages; nor is a comparison of replicas.
    */
   ReadOptions withAllShards() {
-    return new ReadOptions(
-        level,
-        maxStalenessMs,
-        minRequiredStamp,
-        sessionStamp,
-        asOf,
-        false,
-        deadline,
-        aliases,
-        tenant,
-        standby);
+    return with(c -> c.allowPartial = false);
+  }
+
+  private ReadOptions with(Consumer<Change> change) {
+    var changed = new Change(this);
+    change.accept(changed);
+    return changed.done();
+  }
+
+  /** The options while some of them are changed. */
+  private static final class Change {
+    private ConsistencyLevel level;
+    private long maxStalenessMs;
+    private long minRequiredStamp;
+    private long sessionStamp;
+    private OptionalLong asOf;
+    private boolean allowPartial;
+    private Deadline deadline;
+    private AliasGuard aliases;
+    private Optional<String> tenant;
+    private boolean standby;
+
+    Change(ReadOptions from) {
+      level = from.level;
+      maxStalenessMs = from.maxStalenessMs;
+      minRequiredStamp = from.minRequiredStamp;
+      sessionStamp = from.sessionStamp;
+      asOf = from.asOf;
+      allowPartial = from.allowPartial;
+      deadline = from.deadline;
+      aliases = from.aliases;
+      tenant = from.tenant;
+      standby = from.standby;
+    }
+
+    ReadOptions done() {
+      return new ReadOptions(
+          level,
+          maxStalenessMs,
+          minRequiredStamp,
+          sessionStamp,
+          asOf,
+          allowPartial,
+          deadline,
+          aliases,
+          tenant,
+          standby);
+    }
   }
 }

@@ -8,7 +8,6 @@ import io.vecraft.coordinator.FakeCluster;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,14 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The planner is given the time, so that a read has a chosen age. */
 class EarlySyncsTest {
   private static final ReadOptions TEN_HOURS =
-      new ReadOptions(
-          ConsistencyLevel.BOUNDED,
-          TimeUnit.HOURS.toMillis(10),
-          0,
-          0,
-          OptionalLong.empty(),
-          false,
-          Deadline.afterMillis(3_600_000));
+      TestReads.bounded(TimeUnit.HOURS.toMillis(10), Deadline.afterMillis(3_600_000));
 
   private final FakeCluster cluster = new FakeCluster();
   private final FakeCluster.Node node = cluster.node("a");

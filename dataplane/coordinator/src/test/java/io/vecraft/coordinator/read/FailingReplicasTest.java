@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -162,10 +161,7 @@ class FailingReplicasTest {
     assertThat(strong.consistency().shardsAnswered()).isEqualTo(3);
     QueryAnswer again = search(ReadOptions.asOf(strong.consistency().asOf(), soon()));
     assertThat(ids(again)).isEqualTo(ids(strong));
-    QueryAnswer bounded =
-        search(
-            new ReadOptions(
-                ConsistencyLevel.BOUNDED, 0, 0, 0, OptionalLong.empty(), false, soon()));
+    QueryAnswer bounded = search(TestReads.bounded(0, soon()));
     assertThat(bounded.pages().getFirst().getHitsList()).hasSizeGreaterThanOrEqualTo(before);
     QueryAnswer eventual =
         search(ReadOptions.of(ConsistencyLevel.EVENTUAL, soon()).inSession(session));
@@ -257,15 +253,7 @@ class FailingReplicasTest {
     var gate = new CountDownLatch(1);
     a.shard(0).gate = gate;
     b.shard(0).gate = gate;
-    var partial =
-        new ReadOptions(
-            ConsistencyLevel.STRONG,
-            0,
-            0,
-            0,
-            OptionalLong.empty(),
-            true,
-            Deadline.afterMillis(8_000));
+    var partial = TestReads.partial(ConsistencyLevel.STRONG, Deadline.afterMillis(8_000));
     try {
       QueryAnswer answer = search(partial);
 

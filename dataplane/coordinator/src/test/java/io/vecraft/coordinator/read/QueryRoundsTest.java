@@ -39,7 +39,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -106,7 +105,7 @@ class QueryRoundsTest {
   }
 
   private static ReadOptions partial(Deadline deadline) {
-    return new ReadOptions(ConsistencyLevel.STRONG, 0, 0, 0, OptionalLong.empty(), true, deadline);
+    return TestReads.partial(ConsistencyLevel.STRONG, deadline);
   }
 
   private static List<String> scores(QueryAnswer answer) {

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -66,7 +65,7 @@ class ReadModesTest {
   }
 
   private static ReadOptions bounded(long ms) {
-    return new ReadOptions(ConsistencyLevel.BOUNDED, ms, 0, 0, OptionalLong.empty(), false, soon());
+    return TestReads.bounded(ms, soon());
   }
 
   private QueryAnswer search(ReadOptions options) {
@@ -168,15 +167,7 @@ class ReadModesTest {
   void boundedThatCannotBeKeptIsAnError() {
     a.replicas.values().forEach(r -> r.paused = true);
     b.replicas.values().forEach(r -> r.paused = true);
-    var options =
-        new ReadOptions(
-            ConsistencyLevel.BOUNDED,
-            0,
-            0,
-            0,
-            OptionalLong.empty(),
-            false,
-            Deadline.afterMillis(1_000));
+    var options = TestReads.bounded(0, Deadline.afterMillis(1_000));
     assertThatThrownBy(() -> search(options))
         .isInstanceOfSatisfying(
             VecraftException.class,
@@ -255,13 +246,11 @@ class ReadModesTest {
     // Another query than those that the cache can answer.
     assertThatThrownBy(() -> search(at(ConsistencyLevel.EVENTUAL), 3, 3))
         .isInstanceOf(VecraftException.class);
-    var partial =
-        new ReadOptions(ConsistencyLevel.EVENTUAL, 0, 0, 0, OptionalLong.empty(), true, soon());
+    var partial = TestReads.partial(ConsistencyLevel.EVENTUAL, soon());
     ConsistencyInfo info = search(partial, 3, 3).consistency();
     assertThat(info.shardsAnswered()).isEqualTo(2);
     assertThat(info.shardsTotal()).isEqualTo(3);
-    var strong =
-        new ReadOptions(ConsistencyLevel.STRONG, 0, 0, 0, OptionalLong.empty(), true, soon());
+    var strong = TestReads.partial(ConsistencyLevel.STRONG, soon());
     assertThat(search(strong, 3, 3).consistency().shardsAnswered()).isEqualTo(2);
   }
 

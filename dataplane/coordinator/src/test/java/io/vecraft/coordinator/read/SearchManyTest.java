@@ -32,7 +32,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -249,8 +248,8 @@ class SearchManyTest {
   }
 
   private static ReadOptions at(long stamp, boolean partial) {
-    return new ReadOptions(
-        ConsistencyLevel.EVENTUAL, 0, 0, 0, OptionalLong.of(stamp), partial, strong().deadline());
+    ReadOptions strong = strong();
+    return (partial ? TestReads.partial(strong.level(), strong.deadline()) : strong).at(stamp);
   }
 
   private List<FakeShard> replicas() {

@@ -16,7 +16,6 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.TestSearch;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,15 +74,7 @@ class StartingReplicasTest {
     }
 
     try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
-      var partial =
-          new ReadOptions(
-              ConsistencyLevel.EVENTUAL,
-              0,
-              0,
-              0,
-              OptionalLong.empty(),
-              true,
-              Deadline.afterMillis(30_000));
+      var partial = TestReads.partial(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(30_000));
       CountAnswer answer = wired.query.read(new CountRequestSpec("two", Optional.empty(), partial));
       assertThat(answer.count()).isPositive().isEqualTo(expected);
     }

@@ -22,6 +22,7 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
+import io.vecraft.coordinator.read.TestReads;
 import io.vecraft.coordinator.request.Ack;
 import io.vecraft.coordinator.request.FilterAnswer;
 import io.vecraft.coordinator.request.TransactionOperation;
@@ -39,7 +40,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -160,17 +160,7 @@ class AliasTest {
   }
 
   private static long count(QueryProcessor query, String name, AliasGuard guard) {
-    var read =
-        new ReadOptions(
-            ConsistencyLevel.STRONG,
-            0,
-            0,
-            0,
-            OptionalLong.empty(),
-            false,
-            RealCluster.soon(),
-            guard,
-            Optional.empty());
+    var read = TestReads.guarded(ConsistencyLevel.STRONG, RealCluster.soon(), guard);
     return query.read(new CountRequestSpec(name, Optional.empty(), read)).count();
   }
 
@@ -229,17 +219,7 @@ class AliasTest {
               code,
               field,
               () -> gateway.upsert(context, "guarded", List.of(record("a", "{}")), Ack.JOURNAL));
-          var read =
-              new ReadOptions(
-                  ConsistencyLevel.EVENTUAL,
-                  0,
-                  0,
-                  0,
-                  OptionalLong.empty(),
-                  false,
-                  RealCluster.soon(),
-                  guard,
-                  Optional.empty());
+          var read = TestReads.guarded(ConsistencyLevel.EVENTUAL, RealCluster.soon(), guard);
           assertRefused(code, field, () -> f.all("guarded", read));
         });
     assertThat(f.all("guarded-1")).isEmpty();
