@@ -58,7 +58,7 @@ public final class Authenticator implements AutoCloseable {
   private volatile @Nullable AdminKey replacedAdminKey;
 
   /**
-   * What more than keys needs.
+   * The sources that the authenticator needs to verify tokens, which the catalog does not hold.
    *
    * @param store keeps tokens and the last uses of keys; without one there are no tokens
    * @param nowMs the time by which credentials expire, milliseconds since the epoch
