@@ -14,6 +14,7 @@ import io.vecraft.edge.admin.Nodes;
 import io.vecraft.edge.admin.Requests;
 import io.vecraft.edge.audit.AuditWriter;
 import io.vecraft.edge.auth.Authenticator;
+import io.vecraft.edge.auth.KeyFile;
 import io.vecraft.edge.auth.KeyRefresh;
 import io.vecraft.edge.auth.SignedTokens;
 import io.vecraft.edge.call.AuditRecorder;
@@ -120,18 +121,30 @@ public final class GatewayServer implements AutoCloseable {
   /** Starts it; returns once the port is open. */
   public static GatewayServer start(
       GatewayConfig config, GatewayParts parts, List<Face> faces, GrpcStart grpc) {
-    return start(config, parts, faces, grpc, true);
+    Supplier<Optional<String>> adminKey =
+        config.adminKey().<Supplier<Optional<String>>>map(KeyFile::new).orElse(Optional::empty);
+    return start(config, parts, faces, grpc, authenticator(config, parts, adminKey), true);
   }
 
-  /** The same for requests that the process sends to itself, which are not logged. */
-  public static GatewayServer startUnlogged(GatewayConfig config, GatewayParts parts) {
-    return start(config, parts, List.of(), GrpcStart.AT_FIRST_CALL, false);
+  /**
+   * Starts a gateway for requests that the process sends to itself, which are not logged.
+   *
+   * @param adminKey replaces the key file of the settings, so that it never reaches a disk
+   */
+  public static GatewayServer startUnlogged(
+      GatewayConfig config, GatewayParts parts, String adminKey) {
+    Authenticator keys = authenticator(config, parts, () -> Optional.of(adminKey));
+    return start(config, parts, List.of(), GrpcStart.AT_FIRST_CALL, keys, false);
   }
 
   private static GatewayServer start(
-      GatewayConfig config, GatewayParts parts, List<Face> faces, GrpcStart grpc, boolean logged) {
+      GatewayConfig config,
+      GatewayParts parts,
+      List<Face> faces,
+      GrpcStart grpc,
+      Authenticator keys,
+      boolean logged) {
     var closing = new AtomicBoolean();
-    Authenticator keys = authenticator(config, parts);
     var writer =
         new AuditWriter(
             parts.audit().partition(),
@@ -165,7 +178,8 @@ public final class GatewayServer implements AutoCloseable {
         listeners, blocking, closing, config.drainMs(), services, writer, parts.embeddings());
   }
 
-  private static Authenticator authenticator(GatewayConfig config, GatewayParts parts) {
+  private static Authenticator authenticator(
+      GatewayConfig config, GatewayParts parts, Supplier<Optional<String>> adminKey) {
     // The quorum clock stands still while nothing is written, and never goes back.
     LongSupplier nowMs =
         () -> Math.max(System.currentTimeMillis(), Stamp.millis(parts.clock().latest()));
@@ -176,7 +190,7 @@ public final class GatewayServer implements AutoCloseable {
             .orElse(SignedTokens.NONE);
     return new Authenticator(
         parts.catalogs()::current,
-        config.adminKey(),
+        adminKey,
         config.requireKeys(),
         new Authenticator.Sources(parts.store(), signed, nowMs));
   }

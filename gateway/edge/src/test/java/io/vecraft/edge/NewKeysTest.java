@@ -129,17 +129,7 @@ class NewKeysTest {
   private static GatewayServer start(CatalogSource catalogs) {
     Limits limits = Limits.defaults();
     return GatewayServer.start(
-        new GatewayConfig(
-            "127.0.0.1",
-            0,
-            true,
-            List.of(),
-            Origins.NONE,
-            Optional.empty(),
-            Optional::empty,
-            Optional.empty(),
-            limits,
-            0),
+        GatewayConfig.builder().port(0).requireKeys(true).build(),
         new GatewayParts(
             unused(QueryProcessor.class),
             unused(WritePath.class),

@@ -1,8 +1,8 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.program.rest.RestClient;
-import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -136,7 +136,7 @@ final class DetachedServer {
 
   /** The default port when it is free, so that the other commands find the server; else any. */
   private static int port() {
-    int usual = StandaloneConfig.DEFAULT_PORT;
+    int usual = GatewayConfig.DEFAULT_PORT;
     try (ServerSocket probe = new ServerSocket(usual, 1, InetAddress.getLoopbackAddress())) {
       return probe.getLocalPort();
     } catch (IOException e) {

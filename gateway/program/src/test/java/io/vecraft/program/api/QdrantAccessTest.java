@@ -98,7 +98,7 @@ class QdrantAccessTest {
 
   private final Face.Context unserved =
       new Face.Context(
-          GatewayConfig.local(0),
+          GatewayConfig.builder().build(),
           AccessMatrix.withoutEngine(),
           Executors.newVirtualThreadPerTaskExecutor(),
           () -> false);

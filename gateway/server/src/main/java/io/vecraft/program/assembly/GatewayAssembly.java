@@ -20,10 +20,8 @@ import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.GrpcStart;
-import io.vecraft.edge.Origins;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.audit.AuditSettings;
-import io.vecraft.edge.auth.KeyFile;
 import io.vecraft.edge.health.Facts;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
@@ -92,28 +90,20 @@ public record GatewayAssembly(
   public record Identity(String clusterId, long incarnation, List<String> ancestors) {}
 
   /** Starts the gateway; returns once its port is open. The caller closes it. */
-  public GatewayServer start(GatewaySettings settings, Metrics metrics, Tracing tracing) {
+  public GatewayServer start(GatewayConfig settings, Metrics metrics, Tracing tracing) {
     warnIfOpen(settings);
-    Limits limits = settings.limits();
     EmbeddingProviders embeddings =
         new EmbeddingProviders(embeddingPolicy(settings), settings.models());
     return GatewayServer.start(
-        config(settings),
+        settings,
         parts(
-            query,
-            cluster.catalogs(),
-            Optional.of(store),
-            embeddings,
-            limits,
-            metrics,
-            tracing,
-            settings.audit()),
+            settings, query, cluster.catalogs(), Optional.of(store), embeddings, metrics, tracing),
         faces(settings),
         levels.isCluster() ? GrpcStart.BEFORE_LISTENING : GrpcStart.AT_FIRST_CALL);
   }
 
   /** A wrong key is refused all the same, so such a server looks closed. */
-  private void warnIfOpen(GatewaySettings settings) {
+  private void warnIfOpen(GatewayConfig settings) {
     AccessState access = cluster.catalogs().current().access();
     boolean hasCallers =
         settings.adminKey().isPresent()
@@ -125,7 +115,7 @@ public record GatewayAssembly(
     }
   }
 
-  private static List<Face> faces(GatewaySettings settings) {
+  private static List<Face> faces(GatewayConfig settings) {
     var faces = new ArrayList<Face>();
     faces.add(new McpFace());
     if (settings.console()) {
@@ -156,12 +146,12 @@ public record GatewayAssembly(
     return new Eraser(cluster, requestIds, admin.levels(), archive, places);
   }
 
-  private static EmbeddingPolicy embeddingPolicy(GatewaySettings settings) {
+  private static EmbeddingPolicy embeddingPolicy(GatewayConfig settings) {
     return settings.limits().embeddingPolicy(settings.embeddingUrls(), settings.embeddingKeys());
   }
 
   /** Starts to embed stored texts. The caller closes it. */
-  public VectorFiller startFiller(GatewaySettings settings, Metrics metrics) {
+  public VectorFiller startFiller(GatewayConfig settings, Metrics metrics) {
     var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
     var providers =
         new EmbeddingProviders(embeddingPolicy(settings).withOneAttempt(), settings.models());
@@ -201,7 +191,13 @@ public record GatewayAssembly(
    * connection and one key, without metrics that can be read elsewhere, traces or a log.
    */
   public GatewayServer startPrivate(QueryProcessor reads, String key) {
-    Limits limits = Limits.defaults().with(Limit.CONNECTIONS, 1);
+    GatewayConfig settings =
+        GatewayConfig.builder()
+            .port(0)
+            .requireKeys(true)
+            .limits(Limits.defaults().with(Limit.CONNECTIONS, 1))
+            .audit(AuditSettings.READ_ONLY)
+            .build();
     // The keys of clients are in the catalog, and must not be valid here.
     Catalog empty = Catalog.empty(cluster.catalogs().current().partitions());
     var withoutKeys =
@@ -216,39 +212,29 @@ public record GatewayAssembly(
             return empty;
           }
         };
-    var embeddings = new EmbeddingProviders(limits.embeddingPolicy(List.of(), Optional.empty()));
+    var embeddings = new EmbeddingProviders(embeddingPolicy(settings));
     return GatewayServer.startUnlogged(
-        new GatewayConfig(
-            "127.0.0.1",
-            0,
-            true,
-            List.of(),
-            Origins.NONE,
-            Optional.empty(),
-            () -> Optional.of(key),
-            Optional.empty(),
-            limits,
-            0),
+        settings,
         parts(
+            settings,
             reads,
             withoutKeys,
             Optional.empty(),
             embeddings,
-            limits,
             new Metrics(),
-            Tracing.none(),
-            AuditSettings.READ_ONLY));
+            Tracing.none()),
+        key);
   }
 
   private GatewayParts parts(
+      GatewayConfig settings,
       QueryProcessor reads,
       CatalogSource catalogs,
       Optional<MetaStore> tokens,
       EmbeddingProviders embeddings,
-      Limits limits,
       Metrics metrics,
-      Tracing tracing,
-      AuditSettings audit) {
+      Tracing tracing) {
+    Limits limits = settings.limits();
     var collections = new JournalCollectionAdmin(cluster, requestIds, levels);
     return new GatewayParts(
         reads,
@@ -272,25 +258,11 @@ public record GatewayAssembly(
         health,
         metrics,
         tracing,
-        new AuditParts(new AuditPartition(cluster, collections.levels()), audit),
+        new AuditParts(new AuditPartition(cluster, collections.levels()), settings.audit()),
         tokens,
         eraser(),
         idleness,
         admission,
         name);
-  }
-
-  private static GatewayConfig config(GatewaySettings settings) {
-    return new GatewayConfig(
-        settings.host(),
-        settings.port(),
-        settings.requireKeys(),
-        settings.allowedHosts(),
-        settings.origins(),
-        settings.tls(),
-        settings.adminKey().<Supplier<Optional<String>>>map(KeyFile::new).orElse(Optional::empty),
-        settings.issuers(),
-        settings.limits(),
-        settings.drainMs());
   }
 }

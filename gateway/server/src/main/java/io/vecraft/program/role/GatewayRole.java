@@ -8,6 +8,7 @@ import io.vecraft.coordinator.append.NodeLevels;
 import io.vecraft.coordinator.append.RequestIdGuard;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.journal.catalog.JournalLayout;
@@ -17,7 +18,6 @@ import io.vecraft.journal.client.FollowedCatalog;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.journal.client.JournalPlace;
 import io.vecraft.program.assembly.GatewayAssembly;
-import io.vecraft.program.assembly.GatewaySettings;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class GatewayRole {
    *
    * @param own the query processor of this process, which then answers all its reads
    */
-  static GatewayServer start(Node node, GatewaySettings settings, Optional<QueryProcessor> own) {
+  static GatewayServer start(Node node, GatewayConfig settings, Optional<QueryProcessor> own) {
     ClusterRecord record = node.cluster().record();
     JournalConnection journal = node.cluster().journal();
     FollowedCatalog catalog = node.cluster().catalog();

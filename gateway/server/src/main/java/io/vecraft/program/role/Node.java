@@ -137,7 +137,7 @@ public final class Node implements AutoCloseable {
     roles.control().ifPresent(control -> ControlRole.start(this, control));
     roles.storage().ifPresent(storage -> StorageRole.start(this, storage));
     Optional<QueryProcessor> query = roles.query().map(limits -> QueryRole.start(this, limits));
-    gateway = roles.gateway().map(edge -> GatewayRole.start(this, edge, query));
+    gateway = roles.gateway().map(config -> GatewayRole.start(this, config, query));
     // A gateway registers them itself.
     if (gateway.isEmpty() && (roles.storage().isPresent() || query.isPresent())) {
       LoadMetrics.register(metrics, admission);

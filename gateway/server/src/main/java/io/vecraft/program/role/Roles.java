@@ -2,8 +2,8 @@ package io.vecraft.program.role;
 
 import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.control.Control;
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.program.assembly.EngineLimit;
-import io.vecraft.program.assembly.GatewaySettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ public record Roles(
     Optional<Control.Settings> control,
     Optional<StorageRole.Settings> storage,
     Optional<Map<EngineLimit, Long>> query,
-    Optional<GatewaySettings> gateway) {
+    Optional<GatewayConfig> gateway) {
   public static final Roles NONE =
       new Roles(
           Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -40,7 +40,7 @@ public record Roles(
     return new Roles(journal, control, storage, Optional.of(limits), gateway);
   }
 
-  public Roles with(GatewaySettings settings) {
+  public Roles with(GatewayConfig settings) {
     return new Roles(journal, control, storage, query, Optional.of(settings));
   }
 

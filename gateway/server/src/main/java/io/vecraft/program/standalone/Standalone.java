@@ -11,6 +11,7 @@ import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.append.NodeLevels;
 import io.vecraft.coordinator.append.RequestIdGuard;
 import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.admin.Health;
 import io.vecraft.edge.audit.AuditSettings;
@@ -22,7 +23,6 @@ import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.assembly.EngineConfigs;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.assembly.GatewayAssembly;
-import io.vecraft.program.assembly.GatewaySettings;
 import io.vecraft.program.assembly.HealthFacts;
 import io.vecraft.program.assembly.ProcessMetrics;
 import io.vecraft.program.assembly.Telemetry;
@@ -89,7 +89,12 @@ public final class Standalone implements AutoCloseable {
     return start(config, /* traced= */ true);
   }
 
-  /** The same; unless it is traced, it sends no spans, whatever the environment says. */
+  /**
+   * Starts a server like {@link #start(StandaloneConfig)}.
+   *
+   * @param traced false keeps the server from sending spans, even if the environment names a
+   *     collector
+   */
   public static Standalone start(StandaloneConfig config, boolean traced) {
     var opened = new CloseStack();
     try {
@@ -128,7 +133,7 @@ public final class Standalone implements AutoCloseable {
                   served.partitions(),
                   Standalone::endProcess)
               .withCompaction(config.cleanup().compaction())
-              .withReadMax(Duration.ofMillis(config.limits().get(Limit.TIMEOUT_MS)))
+              .withReadMax(Duration.ofMillis(config.gateway().limits().get(Limit.TIMEOUT_MS)))
               .withPeers(() -> nodes)
               .withArchived(served::whole)
               .withArchiving(archiving)
@@ -174,15 +179,15 @@ public final class Standalone implements AutoCloseable {
     preloaded.join();
     var telemetry =
         opened.add(traced ? Telemetry.ofEnvironment("standalone", "standalone") : Telemetry.NONE);
-    opened.add(config.models());
-    GatewayServer gateway =
-        opened.add(assembly.start(gatewaySettings(config), metrics, telemetry.tracing()));
+    opened.add(config.gateway().models());
+    GatewayConfig settings = gatewayConfig(config);
+    GatewayServer gateway = opened.add(assembly.start(settings, metrics, telemetry.tracing()));
     served.serving(nodes);
     if (config.past().isEmpty()) {
       nodes.forEach(StorageNode::checkpointAtClose);
       opened.add(assembly.startExpiry(metrics));
-      opened.add(assembly.startErasures(config.limits(), metrics));
-      opened.add(assembly.startFiller(gatewaySettings(config), metrics));
+      opened.add(assembly.startErasures(settings.limits(), metrics));
+      opened.add(assembly.startFiller(settings, metrics));
       opened.add(
           LocalSplits.start(
               journal,
@@ -208,36 +213,22 @@ public final class Standalone implements AutoCloseable {
     return new Standalone(opened, gateway, nodes, assembly, warming);
   }
 
-  private static GatewaySettings gatewaySettings(StandaloneConfig config) {
+  /** Adds what follows from the data directory and the engine to the settings of the gateway. */
+  private static GatewayConfig gatewayConfig(StandaloneConfig config) {
+    GatewayConfig given = config.gateway();
     Path keyFile = config.dataDirectory().resolve("admin.key");
-    if (config.requireKeys()) {
+    if (given.requireKeys()) {
       AdminKey.createIfAbsent(keyFile);
     }
-    return new GatewaySettings(
-        config.host(),
-        config.port(),
-        config.requireKeys(),
-        config.allowedHosts(),
-        config.origins(),
-        config.console(),
-        config.qdrantPorts(),
-        config.qdrantSmallNumbers(),
-        config.tls().map(StandaloneConfig.Tls::files),
-        // An earlier start may have made the key: clients that send it still work without keys.
-        config.requireKeys() || Files.exists(keyFile) ? Optional.of(keyFile) : Optional.empty(),
-        config.issuers(),
-        config.embeddingUrls(),
-        config.embeddingKeys(),
-        config.models(),
-        config
-            .limits()
-            .with(
-                Limit.PASSAGE_BYTES,
-                Math.min(
-                    config.limits().get(Limit.PASSAGE_BYTES),
-                    EngineConfigs.value(config.engineLimits(), EngineLimit.APPEND_BYTES))),
-        0,
-        config.past().isPresent() ? AuditSettings.READ_ONLY : config.audit());
+    // An earlier start may have made the key: clients that send it still work without keys.
+    boolean hasKey = given.requireKeys() || Files.exists(keyFile);
+    long passageBytes =
+        Math.min(given.limits().get(Limit.PASSAGE_BYTES), config.limit(EngineLimit.APPEND_BYTES));
+    return given.toBuilder()
+        .adminKey(hasKey ? Optional.of(keyFile) : Optional.empty())
+        .limits(given.limits().with(Limit.PASSAGE_BYTES, passageBytes))
+        .audit(config.past().isPresent() ? AuditSettings.READ_ONLY : given.audit())
+        .build();
   }
 
   private static List<Health.Check> readiness(JournalApi journal) {

@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.Origins;
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.audit.AuditSettings;
@@ -10,9 +11,7 @@ import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.storage.replay.ReplayGate;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,24 +24,10 @@ import java.util.function.Function;
  * How a standalone runs. Made by {@link #builder}, which has the defaults.
  *
  * @param dataDirectory everything durable lives below it; made when absent
- * @param host address to bind to; API keys are required unless it is a loopback address
- * @param port port of REST and gRPC; 0 picks a free one
+ * @param gateway how clients are served; the server closes its models, and chooses its admin key
  * @param dataPartitions DATA partitions of a new data directory, 1 to 200; an existing one keeps
  *     its own
  * @param replicas storage nodes in the process, each with a replica of every shard, 1 to 8
- * @param tls certificate and key, reloaded when the files change
- * @param requireKeys whether API keys are required; must be true unless the host is loopback
- * @param allowedHosts names, beside those of this machine, that browsers may use for the server or
- *     send requests from while no key is required
- * @param origins whose web pages may read answers
- * @param console whether browsers get the console
- * @param qdrantPorts of Qdrant's API, where 0 picks a free one; none: it is not served
- * @param qdrantSmallNumbers whether Qdrant's REST API returns versions below 2^53
- * @param issuers file with the issuers whose signed tokens are accepted
- * @param embeddingUrls URLs that embedding providers may be at or below
- * @param embeddingKeys directory of their keys; empty allows any file
- * @param models the local models; the server closes them
- * @param limits what the gateway refuses
  * @param engineLimits what the parts behind the gateway hold; every limit has a value
  * @param journalBytesMax all segments of the journal; above it writes get {@code back_pressure}
  * @param checkpointInterval how often storage nodes write what has changed, 1 ms to 1 day; after a
@@ -57,26 +42,12 @@ import java.util.function.Function;
  *     measurements
  * @param cleanup how disk space is freed; changed in tests only
  * @param warmUp how long the searches of a round of warming may take, 0 to 60 s; 0 for no warming
- * @param audit what the gateway records
  */
 public record StandaloneConfig(
     Path dataDirectory,
-    String host,
-    int port,
+    GatewayConfig gateway,
     int dataPartitions,
     int replicas,
-    Optional<Tls> tls,
-    boolean requireKeys,
-    List<String> allowedHosts,
-    Origins origins,
-    boolean console,
-    List<Integer> qdrantPorts,
-    boolean qdrantSmallNumbers,
-    Optional<Path> issuers,
-    List<URI> embeddingUrls,
-    Optional<Path> embeddingKeys,
-    LocalModels models,
-    Limits limits,
     Map<EngineLimit, Long> engineLimits,
     long journalBytesMax,
     Duration checkpointInterval,
@@ -87,10 +58,7 @@ public record StandaloneConfig(
     MachineTime time,
     Function<String, ReplayGate> gates,
     CleanupSettings cleanup,
-    Duration warmUp,
-    AuditSettings audit) {
-
-  public static final int DEFAULT_PORT = 8750;
+    Duration warmUp) {
 
   /** Keeps as much of the journal as fits the data and the disk. */
   public static final long KEEP_AUTO = Long.MAX_VALUE - 1;
@@ -114,14 +82,10 @@ public record StandaloneConfig(
   }
 
   public StandaloneConfig {
-    allowedHosts = List.copyOf(allowedHosts);
-    qdrantPorts = List.copyOf(qdrantPorts);
-    embeddingUrls = List.copyOf(embeddingUrls);
     engineLimits = Map.copyOf(EngineLimit.with(engineLimits));
-    requireRange("port", port, 0, 65_535);
     requireRange("data-partitions", dataPartitions, 1, 200);
     requireRange("replicas", replicas, 1, MAX_REPLICAS);
-    if (past.isPresent() && audit.isChosen()) {
+    if (past.isPresent() && gateway.audit().isChosen()) {
       throw new IllegalArgumentException(
           "a server of the past accepts no writes, so it records nothing: leave out --audit and its"
               + " other options");
@@ -141,10 +105,6 @@ public record StandaloneConfig(
       throw new IllegalArgumentException(
           "journal-keep-bytes " + journalKeepBytes.getAsLong() + " is below 0");
     }
-    if (!requireKeys && !isLoopback(host)) {
-      throw new IllegalArgumentException(
-          "API keys can be left out only on a loopback address, not on " + host);
-    }
   }
 
   /** The value of a limit of the parts behind the gateway. */
@@ -157,15 +117,6 @@ public record StandaloneConfig(
     return new Builder(dataDirectory);
   }
 
-  /** Whether only this machine can reach the address. */
-  public static boolean isLoopback(String host) {
-    try {
-      return InetAddress.getByName(host).isLoopbackAddress();
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("unknown host " + host, e);
-    }
-  }
-
   private static void requireRange(String name, long value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(name + " " + value + " not in " + min + ".." + max);
@@ -175,22 +126,9 @@ public record StandaloneConfig(
   /** Collects settings; not for use by several threads. */
   public static final class Builder {
     private final Path dataDirectory;
-    private String host = "127.0.0.1";
-    private int port = DEFAULT_PORT;
+    private GatewayConfig.Builder gateway = GatewayConfig.builder();
     private int dataPartitions = 2;
     private int replicas = 1;
-    private Optional<Tls> tls = Optional.empty();
-    private Optional<Boolean> requireKeys = Optional.empty();
-    private List<String> allowedHosts = List.of();
-    private Origins origins = Origins.NONE;
-    private boolean console = true;
-    private List<Integer> qdrantPorts = List.of();
-    private boolean qdrantSmallNumbers;
-    private Optional<Path> issuers = Optional.empty();
-    private List<URI> embeddingUrls = List.of();
-    private Optional<Path> embeddingKeys = Optional.empty();
-    private Optional<LocalModels> models = Optional.empty();
-    private Limits limits = Limits.defaults();
     private Map<EngineLimit, Long> engineLimits = Map.of();
     private long journalBytesMax = 1L << 40;
     private Duration checkpointInterval = CHECKPOINT_INTERVAL_DEFAULT;
@@ -202,19 +140,26 @@ public record StandaloneConfig(
     private Function<String, ReplayGate> gates = node -> ReplayGate.OPEN;
     private CleanupSettings cleanup = CleanupSettings.DEFAULTS;
     private Duration warmUp = Duration.ZERO;
-    private AuditSettings audit = AuditSettings.DEFAULT;
 
     private Builder(Path dataDirectory) {
       this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     }
 
+    /**
+     * Replaces all settings of the gateway. The methods named after one of them change that one.
+     */
+    public Builder gateway(GatewayConfig value) {
+      gateway = value.toBuilder();
+      return this;
+    }
+
     public Builder host(String value) {
-      host = value;
+      gateway.host(value);
       return this;
     }
 
     public Builder port(int value) {
-      port = value;
+      gateway.port(value);
       return this;
     }
 
@@ -229,63 +174,62 @@ public record StandaloneConfig(
     }
 
     public Builder tls(Optional<Tls> value) {
-      tls = value;
+      gateway.tls(value.map(Tls::files));
       return this;
     }
 
-    /** Without it keys are required exactly when the host is not a loopback address. */
     public Builder requireKeys(boolean value) {
-      requireKeys = Optional.of(value);
+      gateway.requireKeys(value);
       return this;
     }
 
     public Builder allowedHosts(List<String> value) {
-      allowedHosts = value;
+      gateway.allowedHosts(value);
       return this;
     }
 
     public Builder origins(Origins value) {
-      origins = value;
+      gateway.origins(value);
       return this;
     }
 
     public Builder console(boolean value) {
-      console = value;
+      gateway.console(value);
       return this;
     }
 
     public Builder qdrantPorts(List<Integer> value) {
-      qdrantPorts = value;
+      gateway.qdrantPorts(value);
       return this;
     }
 
     public Builder qdrantSmallNumbers(boolean value) {
-      qdrantSmallNumbers = value;
+      gateway.qdrantSmallNumbers(value);
       return this;
     }
 
     public Builder issuers(Optional<Path> value) {
-      issuers = value;
+      gateway.issuers(value);
       return this;
     }
 
     public Builder embeddingKeys(Optional<Path> value) {
-      embeddingKeys = value;
+      gateway.embeddingKeys(value);
       return this;
     }
 
     public Builder embeddingUrls(List<URI> value) {
-      embeddingUrls = value;
+      gateway.embeddingUrls(value);
       return this;
     }
 
     public Builder models(LocalModels value) {
-      models = Optional.of(value);
+      gateway.models(value);
       return this;
     }
 
     public Builder limits(Limits value) {
-      limits = value;
+      gateway.limits(value);
       return this;
     }
 
@@ -345,7 +289,7 @@ public record StandaloneConfig(
     }
 
     public Builder audit(AuditSettings value) {
-      audit = value;
+      gateway.audit(value);
       return this;
     }
 
@@ -362,22 +306,9 @@ public record StandaloneConfig(
     public StandaloneConfig build() {
       return new StandaloneConfig(
           dataDirectory,
-          host,
-          port,
+          gateway.build(),
           dataPartitions,
           replicas,
-          tls,
-          requireKeys.orElseGet(() -> !isLoopback(host)),
-          allowedHosts,
-          origins,
-          console,
-          qdrantPorts,
-          qdrantSmallNumbers,
-          issuers,
-          embeddingUrls,
-          embeddingKeys,
-          models.orElseGet(LocalModels::none),
-          limits,
           engineLimits,
           journalBytesMax,
           checkpointInterval,
@@ -388,8 +319,7 @@ public record StandaloneConfig(
           time,
           gates,
           cleanup,
-          warmUp,
-          audit);
+          warmUp);
     }
   }
 }

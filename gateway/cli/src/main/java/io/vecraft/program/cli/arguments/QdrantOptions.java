@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.arguments;
 
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.program.failure.UsageException;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -7,7 +8,6 @@ import picocli.CommandLine.Option;
 /** The options that switch Qdrant's API on. */
 public final class QdrantOptions {
   private static final List<Integer> USUAL_PORTS = List.of(6333, 6334);
-  private static final int PORT_MAX = 65_535;
 
   @Option(
       names = "--qdrant",
@@ -25,8 +25,9 @@ public final class QdrantOptions {
   /** None if the API is off. */
   public List<Integer> ports() {
     for (int port : given) {
-      if (port < 0 || port > PORT_MAX) {
-        throw new UsageException("--qdrant-port " + port + " is not in 0.." + PORT_MAX);
+      if (!GatewayConfig.isPort(port)) {
+        throw new UsageException(
+            "--qdrant-port " + port + " is not in 0.." + GatewayConfig.PORT_MAX);
       }
     }
     return given.isEmpty() && enabled ? USUAL_PORTS : given;

@@ -1,6 +1,8 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.Origins;
+import io.vecraft.edge.TlsFiles;
 import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.LocalModels;
 import io.vecraft.inference.model.ModelSource;
@@ -9,7 +11,6 @@ import io.vecraft.program.cli.arguments.QdrantOptions;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.standalone.StandaloneConfig;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +36,7 @@ final class EdgeOptions {
       paramLabel = "PORT",
       defaultValue = "8750",
       description = "Port of REST and gRPC; 0 picks a free one. Default: ${DEFAULT-VALUE}.")
-  int port = StandaloneConfig.DEFAULT_PORT;
+  int port = GatewayConfig.DEFAULT_PORT;
 
   @Mixin QdrantOptions qdrant = new QdrantOptions();
 
@@ -124,11 +125,33 @@ final class EdgeOptions {
       description = "Private key in PEM; read again when it changes.")
   Optional<Path> key = Optional.empty();
 
-  Optional<StandaloneConfig.Tls> tls() {
+  /**
+   * Returns the settings of the gateway without its models, so that a wrong option is refused
+   * before any download.
+   *
+   * @throws IllegalArgumentException that names the option
+   */
+  GatewayConfig settings() {
     if (certificate.isPresent() != key.isPresent()) {
       throw new UsageException("--tls-cert and --tls-key go together");
     }
-    return certificate.map(c -> new StandaloneConfig.Tls(c, key.orElseThrow()));
+    GatewayConfig.Builder settings =
+        GatewayConfig.builder()
+            .host(host)
+            .port(port)
+            .allowedHosts(allowedHosts)
+            .origins(new Origins(allowedOrigins))
+            .console(!noConsole)
+            .qdrantPorts(qdrant.ports())
+            .qdrantSmallNumbers(qdrantSmallNumbers)
+            .tls(certificate.map(chain -> new TlsFiles(chain, key.orElseThrow())))
+            .issuers(issuers)
+            .embeddingUrls(embeddingUrls)
+            .embeddingKeys(embeddingKeys);
+    if (requireKeys || issuers.isPresent()) {
+      settings.requireKeys(true);
+    }
+    return settings.build();
   }
 
   /**
@@ -147,20 +170,6 @@ final class EdgeOptions {
     }
     loaded.loadNamed();
     return loaded;
-  }
-
-  Origins origins() {
-    try {
-      var origins = new Origins(allowedOrigins);
-      origins.check(keysRequired());
-      return origins;
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(String.valueOf(e.getMessage()));
-    }
-  }
-
-  boolean keysRequired() {
-    return requireKeys || issuers.isPresent() || !StandaloneConfig.isLoopback(host);
   }
 
   /** Prints where a browser finds the console, unless it is off. */
@@ -183,6 +192,6 @@ final class EdgeOptions {
   /** Where clients find it. */
   String endpoint(int actualPort) {
     String name = host.contains(":") ? "[" + host + "]" : host;
-    return (tls().isPresent() ? "https://" : "http://") + name + ":" + actualPort;
+    return (certificate.isPresent() ? "https://" : "http://") + name + ":" + actualPort;
   }
 }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli.serve;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.role.Node;
 import io.vecraft.program.role.NodeSettings;
@@ -19,7 +20,8 @@ public final class GatewayCommand extends RolesCommand {
 
   @Override
   Roles roles(NodeSettings common, CloseStack resources) {
-    return Roles.NONE.with(gateway.settings(spec, resources));
+    GatewayConfig config = gateway.settings(spec, resources);
+    return Roles.NONE.with(config);
   }
 
   @Override

@@ -94,7 +94,10 @@ public final class ServeCommand extends RolesCommand {
     if (wanted.contains(Role.CONTROL)) {
       roles = roles.with(control.settings(common));
     }
-    return wanted.contains(Role.GATEWAY) ? roles.with(gateway.settings(spec, resources)) : roles;
+    if (wanted.contains(Role.GATEWAY)) {
+      roles = roles.with(gateway.settings(spec, resources));
+    }
+    return roles;
   }
 
   private Path dataOf(String role) {

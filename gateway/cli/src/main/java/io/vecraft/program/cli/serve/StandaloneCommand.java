@@ -3,6 +3,7 @@ package io.vecraft.program.cli.serve;
 import com.google.common.base.Suppliers;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
+import io.vecraft.edge.GatewayConfig;
 import io.vecraft.inference.model.AllowedModels;
 import io.vecraft.inference.model.LocalModels;
 import io.vecraft.journal.archive.store.ArchiveKeys;
@@ -177,7 +178,7 @@ public final class StandaloneCommand implements Callable<Integer> {
       return showPast(config, out);
     }
     if (exitWhenUnused) {
-      config.models().preload();
+      config.gateway().models().preload();
     }
 
     var opened = new CloseStack();
@@ -223,22 +224,16 @@ public final class StandaloneCommand implements Callable<Integer> {
   }
 
   private StandaloneConfig config() {
+    // This command words the refusal like those of its other ranges, and a cluster's gateway does
+    // not.
+    if (!GatewayConfig.isPort(edge.port)) {
+      throw new UsageException("port " + edge.port + " not in 0.." + GatewayConfig.PORT_MAX);
+    }
     try {
       return StandaloneConfig.builder(data)
-          .host(edge.host)
-          .port(edge.port)
+          .gateway(edge.settings())
           .dataPartitions(dataPartitions)
           .replicas(replicas)
-          .tls(edge.tls())
-          .requireKeys(edge.keysRequired())
-          .allowedHosts(edge.allowedHosts)
-          .origins(edge.origins())
-          .console(!edge.noConsole)
-          .qdrantPorts(edge.qdrant.ports())
-          .qdrantSmallNumbers(edge.qdrantSmallNumbers)
-          .issuers(edge.issuers)
-          .embeddingUrls(edge.embeddingUrls)
-          .embeddingKeys(edge.embeddingKeys)
           .models(models.get().retain())
           .limits(LimitOptions.edge(spec))
           .engineLimits(LimitOptions.engine(spec))
@@ -289,7 +284,7 @@ public final class StandaloneCommand implements Callable<Integer> {
   /** Netty's flight recorder events and OpenSSL delay the start even if they are not used. */
   private static void skipUnusedLibraries(StandaloneConfig config) {
     System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-    if (config.tls().isEmpty()) {
+    if (config.gateway().tls().isEmpty()) {
       System.getProperties().putIfAbsent("com.linecorp.armeria.tlsEngineType", "JDK");
     }
   }
@@ -324,7 +319,7 @@ public final class StandaloneCommand implements Callable<Integer> {
   }
 
   private void announceKeys(StandaloneConfig config, Output out) {
-    if (config.requireKeys()) {
+    if (config.gateway().requireKeys()) {
       out.line("API keys are required; the first one is in %s", data.resolve("admin.key"));
     }
   }
