@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
-import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.BatchIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -391,8 +391,17 @@ public final class ShardSearch {
 
   /** The ordinals of the vectors of those rows that pass a test. */
   private final class Matching implements IntIterator {
-    private final PeekableIntIterator possible;
+    private static final int BATCH = 128;
+
+    private final BatchIterator possible;
     private final IntPredicate test;
+
+    /** Some rows and their ordinals. These are read in one loop, so that cache misses overlap. */
+    private final int[] batch;
+
+    private final int[] firsts;
+    private int count;
+    private int next;
     private int first;
 
     /** The positions among the vectors of the current row that are left. */
@@ -401,22 +410,36 @@ public final class ShardSearch {
     private int aheadEnd;
 
     Matching(RoaringBitmap possible, IntPredicate test) {
-      this.possible = possible.getIntIterator();
+      this.possible = possible.getBatchIterator();
       this.test = test;
+      this.batch = new int[Math.min(BATCH, possible.getCardinality())];
+      this.firsts = new int[batch.length];
     }
 
     @Override
     public boolean hasNext() {
-      while (ahead == aheadEnd && possible.hasNext()) {
-        int row = possible.next();
+      while (ahead == aheadEnd && (next < count || readBatch())) {
         look();
-        first = vectors.ordinal(row);
+        int row = batch[next];
+        first = firsts[next++];
         if (first != NONE && test.test(row)) {
           ahead = 0;
           aheadEnd = vectors.count(row);
         }
       }
       return ahead < aheadEnd;
+    }
+
+    private boolean readBatch() {
+      next = 0;
+      count = 0;
+      while (count == 0 && possible.hasNext()) {
+        count = possible.nextBatch(batch);
+      }
+      for (int i = 0; i < count; i++) {
+        firsts[i] = vectors.ordinal(batch[i]);
+      }
+      return count > 0;
     }
 
     @Override
