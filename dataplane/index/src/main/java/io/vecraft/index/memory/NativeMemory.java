@@ -91,6 +91,11 @@ final class NativeMemory {
     }
   }
 
+  /** Asks Linux to read what a mapping lacks of its file into huge pages. */
+  static void readInHugePages(MemorySegment mapping) {
+    var unused = CALLS.filter(c -> c.linux).map(c -> c.advise(mapping, MADV_HUGEPAGE_LINUX));
+  }
+
   /**
    * Reads all pages of a mapping and enters them into the page table. Unlike an access, this
    * reports a bad sector without a signal.

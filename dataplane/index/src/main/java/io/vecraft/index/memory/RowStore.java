@@ -552,6 +552,10 @@ public final class RowStore implements AutoCloseable {
       if (Thread.currentThread().isInterrupted()) {
         return;
       }
+      if (!rarelyRead) {
+        // With small pages, nearly each row of a walk or a scan would miss the TLB too.
+        NativeMemory.readInHugePages(file.data());
+      }
       if (format.appendOnly() && file.allVerified()) {
         file.verifyAgain();
       } else {

@@ -3,7 +3,6 @@ package io.vecraft.storage.node;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.HeldDirectory;
-import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
@@ -44,8 +43,6 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.shard.read.TenantSpread;
-import io.vecraft.storage.shard.state.Preload;
-import io.vecraft.storage.shard.state.ShardState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +50,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * A storage node: a replica of every shard that the SYSTEM log places on it, fed from the journal.
@@ -175,25 +171,9 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     beginning.startOnPlatform();
   }
 
-  /**
-   * Runs a {@link Preload} of all replicas. A search reads every shard, so each step is done for
-   * all of them before the next. An interrupt ends it.
-   */
+  /** Reads and verifies the files of all replicas. An interrupt ends it. */
   public void verifyIndexes() {
-    var preload = new Preload(MemoryBudget.forFiles(config.resources().get()));
-    preload(preload::walked);
-    preload(preload::records);
-    preload(preload::rescored);
-  }
-
-  private void preload(Consumer<ShardState> step) {
-    for (ShardReplica replica : registry.serving()) {
-      try {
-        replica.preload(step);
-      } catch (VecraftException e) {
-        // It has left, or its damage is reported and it is being rebuilt.
-      }
-    }
+    ShardReplica.preload(registry.serving(), config.resources().get());
   }
 
   /** The first step applies a short log at once, and the second begins. */

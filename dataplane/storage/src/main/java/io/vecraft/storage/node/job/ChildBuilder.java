@@ -21,6 +21,7 @@ import io.vecraft.storage.node.feed.SharedWork;
 import io.vecraft.storage.node.life.JobKind;
 import io.vecraft.storage.node.replica.CheckpointFiles;
 import io.vecraft.storage.node.replica.Lease;
+import io.vecraft.storage.node.replica.ReplicaRegistry;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.node.supervisor.Job;
 import io.vecraft.storage.read.ShardId;
@@ -37,9 +38,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -74,6 +77,9 @@ final class ChildBuilder {
   /** The splits that have failed lately, by their parents. The others do not wait for them. */
   private final Map<ShardId, Deadline> paused = new HashMap<>();
 
+  /** The children whose files were written or copied, and are not read yet. */
+  private final Set<ShardId> unread = new HashSet<>();
+
   /**
    * A state of a parent.
    *
@@ -96,6 +102,7 @@ final class ChildBuilder {
 
   private void buildAll() {
     paused.values().removeIf(Deadline::passed);
+    unread.removeIf(this::preload);
     for (CollectionState collection : node.registry().catalog().collections()) {
       if (!ShardSplits.hasChildren(collection)) {
         continue;
@@ -106,6 +113,14 @@ final class ChildBuilder {
         }
       }
     }
+  }
+
+  /** Reads the files of a child once it is open; returns whether nothing is left to do. */
+  private boolean preload(ShardId child) {
+    Optional<ShardReplica> replica = node.registry().serving(child);
+    replica.ifPresent(open -> ShardReplica.preload(List.of(open), config.resources().get()));
+    return replica.isPresent()
+        || ReplicaRegistry.placement(node.registry().catalog(), child).isEmpty();
   }
 
   /** One attempt at the children of one shard. */
@@ -189,6 +204,7 @@ final class ChildBuilder {
           .fromPeers(collection, id(child), node.opener().directory(id(child)))
           .ifPresent(opened -> {
             opened.state().close();
+            unread.add(id(child));
             // Until the replica is opened and says what it needs.
             node.retention().lend(opened.manifest().orElseThrow()).run();
           });
@@ -309,6 +325,7 @@ final class ChildBuilder {
           records = state.records();
         }
         node.opener().directory(id(child)).adopt(scratch);
+        unread.add(id(child));
         LOG.info(
             "shard {} of collection {} is built from shard {}: {} records",
             child.getShard(),

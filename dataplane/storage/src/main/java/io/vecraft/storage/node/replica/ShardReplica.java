@@ -15,6 +15,7 @@ import io.vecraft.storage.node.budget.MemoryBudget;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.node.life.Refusal;
 import io.vecraft.storage.node.life.ReplicaEvent;
+import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.replay.PartitionMerge;
@@ -173,15 +174,26 @@ public final class ShardReplica extends ReplicaReads {
   }
 
   /**
-   * Runs a step of a {@link Preload}.
-   *
-   * @throws VecraftException if the replica answers no reads, or is found damaged
+   * Runs a {@link Preload} of replicas. A search reads every shard, so each step is done for all of
+   * them before the next.
    */
+  public static void preload(List<ShardReplica> replicas, List<ResourceUse> resources) {
+    var preload = new Preload(MemoryBudget.forFiles(resources));
+    replicas.forEach(replica -> replica.preload(preload::walked));
+    replicas.forEach(replica -> replica.preload(preload::records));
+    replicas.forEach(replica -> replica.preload(preload::rescored));
+  }
+
+  /** Runs one step of a {@link Preload}. */
   public void preload(Consumer<ShardState> step) {
-    use(lease -> {
-      step.accept(lease.state());
-      return true;
-    });
+    try {
+      use(lease -> {
+        step.accept(lease.state());
+        return true;
+      });
+    } catch (VecraftException e) {
+      // It has left, or its damage is reported and it is being rebuilt.
+    }
   }
 
   @Override

@@ -24,6 +24,14 @@ final class SearchPlanner {
   /** Checking a row that may match, likewise. */
   private static final double CHECK_COST = 0.5;
 
+  /** The constants above hold up to about so many vectors. */
+  private static final double CACHED_VECTORS = 1 << 17;
+
+  private static final double UNSEEN_FACTOR = 3;
+
+  /** A wait for memory takes as long as the comparison of so many numbers. */
+  private static final double DIMENSIONS_PER_WAIT = 256;
+
   private static final int SAMPLES = 256;
   private static final int SAMPLES_MIN = 8;
   private static final int CONFIRMED_PER_HIT = 16;
@@ -69,7 +77,18 @@ final class SearchPlanner {
   static boolean scanMatching(VectorIndex index, long possible, double share, int k, int ef) {
     double kept = Math.clamp(2 * share * ef, k, ef);
     double compared = Math.min(index.size(), kept * COMPARED_PER_CANDIDATE / Math.max(share, 1e-6));
-    return compared > SearchCost.visitMax(index.config().m(), ef) || compared >= visitMax(possible);
+    return compared > SearchCost.visitMax(index.config().m(), ef)
+        || compared * walkFactor(index.size(), index.config().dimension()) >= visitMax(possible);
+  }
+
+  /**
+   * How many times more a walk costs, beside a scan, than in a small graph. In a large one it has
+   * seen few neighbours before, and waits for memory at each step, whereas a scan reads ahead. The
+   * wait counts most for short vectors.
+   */
+  private static double walkFactor(int vectors, int dimension) {
+    double most = UNSEEN_FACTOR * (1 + Math.min(2, DIMENSIONS_PER_WAIT / dimension));
+    return Math.clamp(vectors / CACHED_VECTORS, 1, most);
   }
 
   /** Vectors that a walk compares in the time of a scan of the rows that may match. */

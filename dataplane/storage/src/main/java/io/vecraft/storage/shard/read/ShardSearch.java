@@ -396,7 +396,7 @@ public final class ShardSearch {
     private final BatchIterator possible;
     private final IntPredicate test;
 
-    /** Some rows and their ordinals. These are read in one loop, so that cache misses overlap. */
+    /** Some rows and their ordinals. */
     private final int[] batch;
 
     private final int[] firsts;
@@ -436,9 +436,7 @@ public final class ShardSearch {
       while (count == 0 && possible.hasNext()) {
         count = possible.nextBatch(batch);
       }
-      for (int i = 0; i < count; i++) {
-        firsts[i] = vectors.ordinal(batch[i]);
-      }
+      vectors.ordinals(batch, count, firsts);
       return count > 0;
     }
 

@@ -5,6 +5,13 @@ interface RowOrdinals {
   /** {@link VersionTable#NONE} if the row has none. */
   int ordinal(int row);
 
+  /** Writes the {@link #ordinal} of each of the first rows, in a loop whose reads overlap. */
+  default void ordinals(int[] ofRows, int count, int[] into) {
+    for (int i = 0; i < count; i++) {
+      into[i] = ordinal(ofRows[i]);
+    }
+  }
+
   /** How many vectors a row has whose {@link #ordinal} is this one. */
   default int count(int first) {
     return 1;

@@ -354,6 +354,11 @@ public final class ShardVectors implements AutoCloseable {
     return ordinals.ordinal(row);
   }
 
+  /** Writes the {@link #ordinal} of each of the first rows. */
+  public void ordinals(int[] ofRows, int count, int[] into) {
+    ordinals.ordinals(ofRows, count, into);
+  }
+
   /** The ordinal of one of the vectors of a row, given its {@link #ordinal}. */
   public int vector(int first, int position) {
     return ordinals.vector(first, position);

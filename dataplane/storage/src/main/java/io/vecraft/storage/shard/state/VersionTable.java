@@ -50,6 +50,8 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
   private final VisibleVersions visible = new VisibleVersions(this);
   private volatile int size;
 
+  private final OrdinalRuns runs = new OrdinalRuns(this);
+
   /** Versions that an erasure covers. It is replaced, never changed. */
   private volatile RoaringBitmap hidden = new RoaringBitmap();
 
@@ -160,6 +162,11 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
   @Override
   public int ordinal(int row) {
     return rows.getInt(row, ORDINAL);
+  }
+
+  @Override
+  public void ordinals(int[] ofRows, int count, int[] into) {
+    runs.ordinals(ofRows, count, into);
   }
 
   public int operation(int row) {
