@@ -424,7 +424,7 @@ public final class ShardSearch {
         first = firsts[next++];
         if (first != NONE && test.test(row)) {
           ahead = 0;
-          aheadEnd = vectors.count(row);
+          aheadEnd = vectors.countAt(first);
         }
       }
       return ahead < aheadEnd;

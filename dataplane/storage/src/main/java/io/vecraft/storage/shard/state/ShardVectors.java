@@ -366,7 +366,11 @@ public final class ShardVectors implements AutoCloseable {
 
   /** How many vectors a row has. */
   public int count(int row) {
-    int first = ordinal(row);
+    return countAt(ordinal(row));
+  }
+
+  /** How many vectors a row has, given its {@link #ordinal}. */
+  public int countAt(int first) {
     return first == NONE ? 0 : ordinals.count(first);
   }
 
