@@ -94,7 +94,9 @@ public final class GraphLinker {
             && terms.mayPostpone()
             && index.builds().canBegin()
             && (isDuringSplit || terms.hasRoom(half - index.builds().bytesInUse()));
-    boolean postpones = postponement.decide(couldWait, index.isSearched(), isDuringSplit, now);
+    // After a restart in a split, one search must not have the parent built for nothing.
+    boolean isSearched = index.isSearched() && !(isDuringSplit && waiting > index.linkedCount());
+    boolean postpones = postponement.decide(couldWait, isSearched, isDuringSplit, now);
     if (postpones && isBuilding() && !isDeferring) {
       // The stream had only stalled, and its further vectors would need the whole build again.
       isDeferring = index.builds().defer();
