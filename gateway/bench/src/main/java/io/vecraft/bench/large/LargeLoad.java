@@ -40,7 +40,7 @@ public final class LargeLoad {
    * What is measured.
    *
    * @param cluster whether three compact processes with two replicas take the place of one server
-   * @param searches whether a client searches often during the load
+   * @param searches whether a client searches during the load
    * @param faults whether the servers also go through a kill during a split and {@link LargeLosses}
    * @param settings of the servers, as in their file of settings
    */
@@ -142,7 +142,7 @@ public final class LargeLoad {
     Resources.Cost start = session.resources().cost();
     Table.Row row = session.row("start, not in the totals").put("cpu s", start.seconds());
     session.table().show(row.put("written MiB", start.bytes() >> 20));
-    new LargeWriter(session, plan.faults()).run(plan.searches() ? Probes.OFTEN : Probes.SELDOM);
+    new LargeWriter(session, plan.faults()).run(plan.searches());
     session.part("the rest", () -> rest(session, start));
     session.part("the searches", () -> searches(session));
     session.part("the restart", () -> restart(session));

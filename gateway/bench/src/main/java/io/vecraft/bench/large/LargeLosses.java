@@ -16,7 +16,7 @@ record LargeLosses(LargeSession session) {
   private static final Duration BETWEEN_REQUESTS = Duration.ofSeconds(10);
 
   private Probes probes() {
-    return new Probes(session.calls(), session.records(), Probes.OFTEN);
+    return new Probes(session.calls(), session.records(), /* withSearches= */ true);
   }
 
   /** A tenth is too little for a compaction that begins by itself, so this requests one. */

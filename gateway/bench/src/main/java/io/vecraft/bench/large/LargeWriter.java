@@ -30,11 +30,11 @@ final class LargeWriter {
     this.killsInSplit = killsInSplit;
   }
 
-  void run(Duration betweenSearches) {
+  void run(boolean withSearches) {
     long began = System.nanoTime();
     Resources.Cost start = session.resources().cost();
     Table.Row row = session.row("indexed");
-    try (var probes = new Probes(session.calls(), session.records(), betweenSearches)) {
+    try (var probes = new Probes(session.calls(), session.records(), withSearches)) {
       CompletableFuture<Void> writing =
           Waits.inBackground(() -> Waits.inParallel(Api.WRITERS, _ -> write()));
       showSteps(writing, probes);

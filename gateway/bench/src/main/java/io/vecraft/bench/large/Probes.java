@@ -14,10 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Two clients that search and write single records while something else is measured. */
 final class Probes implements AutoCloseable {
-  static final Duration OFTEN = Duration.ofMillis(500);
-
-  /** A search scans the vectors that wait for the index, so frequent ones change an import. */
-  static final Duration SELDOM = Duration.ofSeconds(15);
+  private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** The times of one kind of calls. */
   private static final class Times {
@@ -46,18 +43,18 @@ final class Probes implements AutoCloseable {
   private final CompletableFuture<Boolean> stop = new CompletableFuture<>();
   private final List<CompletableFuture<Void>> clients;
 
-  Probes(LargeCalls calls, LargeRecords records, Duration betweenSearches) {
+  Probes(LargeCalls calls, LargeRecords records, boolean withSearches) {
     this.calls = calls;
     this.records = records;
-    this.clients = List.of(repeat(this::search, betweenSearches), repeat(this::write, OFTEN));
+    this.clients = withSearches ? List.of(repeat(this::search), repeat(this::write)) : List.of(repeat(this::write));
   }
 
-  private CompletableFuture<Void> repeat(Runnable call, Duration pause) {
+  private CompletableFuture<Void> repeat(Runnable call) {
     return Waits.inBackground(() -> {
       do {
         call.run();
       } while (!stop.copy()
-          .completeOnTimeout(false, pause.toMillis(), TimeUnit.MILLISECONDS)
+          .completeOnTimeout(false, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
           .join());
     });
   }
@@ -71,7 +68,7 @@ final class Probes implements AutoCloseable {
     byte[] body = records.smallUpsert();
     String[] id = LargeCalls.newRequestId();
     while (!timed(writes, Requests.VECTORS, body, id)) {
-      Waits.sleep(OFTEN);
+      Waits.sleep(PAUSE);
       if (stop.isDone()) {
         calls.send("POST", Requests.VECTORS, body, id);
         return;

@@ -61,7 +61,7 @@ final class BenchMillionCommand implements Callable<Integer> {
 
   @Option(
       names = "--searches",
-      description = "Search twice a second during the load, instead of every 15 seconds.")
+      description = "Search twice a second during the load.")
   boolean searches;
 
   @Option(
