@@ -5,7 +5,6 @@ import io.vecraft.bench.Table;
 import io.vecraft.bench.Waits;
 import io.vecraft.bench.driver.Api;
 import io.vecraft.bench.driver.Requests;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 

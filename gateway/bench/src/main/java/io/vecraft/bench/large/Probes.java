@@ -46,7 +46,10 @@ final class Probes implements AutoCloseable {
   Probes(LargeCalls calls, LargeRecords records, boolean withSearches) {
     this.calls = calls;
     this.records = records;
-    this.clients = withSearches ? List.of(repeat(this::search), repeat(this::write)) : List.of(repeat(this::write));
+    this.clients =
+        withSearches
+            ? List.of(repeat(this::search), repeat(this::write))
+            : List.of(repeat(this::write));
   }
 
   private CompletableFuture<Void> repeat(Runnable call) {

@@ -59,9 +59,7 @@ final class BenchMillionCommand implements Callable<Integer> {
       description = "Load a compact cluster of three processes, with two replicas.")
   boolean cluster;
 
-  @Option(
-      names = "--searches",
-      description = "Search twice a second during the load.")
+  @Option(names = "--searches", description = "Search twice a second during the load.")
   boolean searches;
 
   @Option(
