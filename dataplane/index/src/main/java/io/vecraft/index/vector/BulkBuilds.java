@@ -66,7 +66,7 @@ public final class BulkBuilds {
   public void begin(int count) {
     assert build.isEmpty() : "a build is running";
     IndexParts parts = index.parts(count);
-    var owner = new Owner(parts.size());
+    var owner = new Owner(index.size());
     build = Optional.of(new BulkBuild(index.config(), parts, index.linkedCount(), upkeep, owner));
   }
 
@@ -111,10 +111,11 @@ public final class BulkBuilds {
   }
 
   private final class Owner implements BulkBuild.Owner {
-    private final int cut;
+    /** The vectors that the index had at the beginning, also if fewer are built. */
+    private final int size;
 
-    Owner(int cut) {
-      this.cut = cut;
+    Owner(int size) {
+      this.size = size;
     }
 
     @Override
@@ -134,7 +135,7 @@ public final class BulkBuilds {
 
     @Override
     public void ended(boolean hasFailed) {
-      failedAt = hasFailed ? cut : 0;
+      failedAt = hasFailed ? size : 0;
       build = Optional.empty();
     }
   }

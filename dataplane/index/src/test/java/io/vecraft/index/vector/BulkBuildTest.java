@@ -293,8 +293,9 @@ class BulkBuildTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"DOT, 1.5, 1", "L2, 1e20, 1", "L2, 1, 1e-4"})
-  void vectorsThatDoNotSuitABuildAreLeftToInserts(Metric metric, float ofOne, float spread) {
+  @CsvSource({"DOT, 1.5, 1, 400", "L2, 1e20, 1, 400", "L2, 1, 1e-4, 400", "L2, 1e20, 1, 150"})
+  void vectorsThatDoNotSuitABuildAreLeftToInserts(
+      Metric metric, float ofOne, float spread, int count) {
     float[][] vectors = draw(Data.UNIT, 400);
     for (int i = 0; i < vectors.length; i++) {
       for (int j = 0; j < DIMENSION; j++) {
@@ -305,7 +306,7 @@ class BulkBuildTest {
     }
     try (VectorIndex index = appended(config(metric, Quantization.NONE, Layout.COMPACT), vectors)) {
       assertThat(index.builds().canBegin()).isTrue();
-      index.builds().begin(index.size());
+      index.builds().begin(count);
       while (index.builds().step()) {
         // Clients stop waiting if the count does not soon fall below its lowest value.
         assertThat(index.builds().leftToLink()).isGreaterThan(vectors.length * 9 / 10);
