@@ -52,7 +52,9 @@ final class LayoutPlan {
    */
   static int[] of(List<Replica> replicas, long fixedBytes, long budget, long buildBytes) {
     var plan = new LayoutPlan(replicas, fixedBytes);
-    double usable = Math.min(budget, (budget - BUILD_MARGIN * buildBytes) / DOWN_ABOVE);
+    // A larger build would cost all other collections their speed, so it leaves a part to inserts.
+    double reserved = BUILD_MARGIN * Math.min(buildBytes, budget / 2);
+    double usable = Math.min(budget, (budget - reserved) / DOWN_ABOVE);
     if (plan.total > DOWN_ABOVE * usable) {
       plan.stepDown(DOWN_ABOVE * usable);
     } else {
