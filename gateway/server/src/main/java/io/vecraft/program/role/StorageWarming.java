@@ -39,8 +39,12 @@ final class StorageWarming implements AutoCloseable {
 
   private static final int LIMIT = 10;
 
+  /** A slow disk must not hold up a rolling update for longer. The reading then goes on. */
+  private static final Duration READING_MAX = Duration.ofMinutes(5);
+
   private final StorageNode node;
   private final Deadline end;
+  private final Deadline readingEnd = Deadline.afterMillis(READING_MAX.toMillis());
   private final Random random = new Random(1);
   private final Thread verifier;
   private final Thread searcher;
@@ -57,7 +61,7 @@ final class StorageWarming implements AutoCloseable {
 
   /** Whether the indexes are read, and the searches have ended or have used their time. */
   boolean isOver() {
-    return !verifier.isAlive() && (end.passed() || !searcher.isAlive());
+    return (!verifier.isAlive() || readingEnd.passed()) && (end.passed() || !searcher.isAlive());
   }
 
   /** Whether the indexes are read, or are within that time. */
