@@ -191,7 +191,8 @@ public final class ImportTarget {
 
   /** Returns once the vectors are in the index, or when their number stays the same for long. */
   public void awaitIndex(ImportDisplay display) throws InterruptedException {
-    long left = notIndexed();
+    JsonNode shards = shards();
+    long left = notIndexed(shards);
     long since = System.nanoTime();
     long began = since;
     try (ImportDisplay.Counter progress = display.count("vectors indexed", left)) {
@@ -199,8 +200,12 @@ public final class ImportTarget {
         // A tenth of the time so far, so that the end is not noticed much later than it came.
         long waitedMs = Duration.ofNanos(System.nanoTime() - began).toMillis();
         Thread.sleep(Math.clamp(waitedMs / 10, 50, 250));
-        long now = notIndexed();
-        if (now < left) {
+        int count = shards.size();
+        shards = shards();
+        long now = notIndexed(shards);
+        // The children of a split begin their graphs anew, so the number may rise.
+        boolean wasSplit = shards.size() != count;
+        if (now < left || wasSplit) {
           since = System.nanoTime();
         } else if (System.nanoTime() - since > INDEX_PATIENCE.toNanos()) {
           display.note(
@@ -209,15 +214,19 @@ public final class ImportTarget {
           return;
         }
         progress.add(Math.max(0, left - now));
-        left = Math.min(left, now);
+        left = wasSplit ? now : Math.min(left, now);
       }
     }
   }
 
+  private JsonNode shards() {
+    return api.get(path()).path("shard_states");
+  }
+
   /** Vectors that are not in the index yet; searches compare with each of them. */
-  private long notIndexed() {
+  private static long notIndexed(JsonNode shards) {
     long vectors = 0;
-    for (JsonNode shard : api.get(path()).path("shard_states")) {
+    for (JsonNode shard : shards) {
       vectors += shard.path("not_indexed_vectors").asLong();
     }
     return vectors;
