@@ -401,8 +401,12 @@ class BudgetsTest {
       recording.start();
       for (int first = 40_000; first < 40_000 + added; first += 2_000) {
         importPart(first, 2_000);
-        awaitGraphs();
+        // However slow the links are, the checkpoint follows a backlog closely.
+        await()
+            .atMost(Duration.ofMinutes(10))
+            .until(() -> metric("vecraft_storage_vectors_not_indexed") < 1_900);
         server.checkpoint();
+        awaitGraphs();
       }
       recording.dump(file);
     }
@@ -417,8 +421,9 @@ class BudgetsTest {
   }
 
   private static void importPart(int first, int count) {
-    server.upsert(
-        "written",
+    server.post(
+        "written/vectors",
+        "{'ack':'applied','vectors':[%s]}",
         IntStream.range(first, first + count)
             .mapToObj(i ->
                 "{'id':'r%d','vector':%s}".formatted(i, RANDOM.ints(4, 1, 999).boxed().toList()))
