@@ -218,6 +218,7 @@ class BulkImportTest {
     } finally {
       importGoesOn.complete(null);
     }
+    journal.finishSplit(collection, 0);
     for (int shard : new int[] {1, 2}) {
       ShardReader child = node.reader(new ShardId(collection.getId(), shard)).orElseThrow();
       await().atMost(Duration.ofMinutes(1)).until(() -> child.stats().vectorsNotIndexed() == 0);
@@ -270,6 +271,19 @@ class BulkImportTest {
     ShardReplica replica = replica(imported("docs"));
     node.begin();
     await().atMost(Duration.ofMinutes(1)).until(() -> index(replica).storedLinkedCount() == COUNT);
+  }
+
+  @Test
+  void aStopJustAfterAnImportStoresAllLinks() {
+    CollectionState collection = imported("docs");
+    finish(replica(collection));
+    node.checkpoint();
+    records.write(collection, COUNT, COUNT + 200);
+    finish(replica(collection));
+    node.checkpointAtClose();
+    node.close();
+    node = null;
+    assertThat(index(replica(collection)).linkedCount()).isEqualTo(COUNT + 200);
   }
 
   @Test

@@ -323,7 +323,7 @@ final class CheckpointUploads implements AutoCloseable {
     }
 
     private void upload() throws IOException {
-      checkpoints.write(shard);
+      checkpoints.writeWhole(shard);
       if (rests) {
         // The last codes of the layout fast are written once the graph is seen not to grow.
         checkpoints.write(shard);

@@ -67,6 +67,19 @@ public final class Checkpoints {
             });
   }
 
+  /** Writes a checkpoint that leaves nothing to a later one. */
+  void writeWhole(ShardId shard) {
+    node.registry()
+        .find(shard)
+        .flatMap(ShardReplica::lease)
+        .ifPresent(lease -> {
+          try (lease) {
+            lease.state().endGrowth();
+          }
+        });
+    write(shard);
+  }
+
   public void writeAll() {
     node.registry().all().forEach(replica -> write(replica.shard()));
   }
@@ -79,7 +92,7 @@ public final class Checkpoints {
 
   /** Writes as many as a few seconds allow, when the node closes. */
   public void writeLast(List<ReplicaGroup> groups) {
-    LastCheckpoint.write(groups, node.registry().all(), this::write);
+    LastCheckpoint.write(groups, node.registry().all(), this::writeWhole);
   }
 
   private void writeUrgent() {

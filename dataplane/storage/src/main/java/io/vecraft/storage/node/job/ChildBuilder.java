@@ -321,6 +321,7 @@ final class ChildBuilder {
         int records;
         try (ShardState state = copy.finish()) {
           node.directory().requireInPlace();
+          state.endGrowth();
           files.writeFirst(state, source.place());
           records = state.records();
         }
@@ -345,6 +346,7 @@ final class ChildBuilder {
       BooleanSupplier stop =
           () -> {
             cpu.pause();
+            node.registry().bulkTurns().noteSplitStep();
             return job.isCancelled() || source.isCancelled().getAsBoolean();
           };
       copy.allowBulk(

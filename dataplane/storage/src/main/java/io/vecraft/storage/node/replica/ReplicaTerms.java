@@ -6,6 +6,8 @@ import io.vecraft.storage.node.budget.NodeTerms;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.state.ShardState;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The terms of a bulk build for a replica, which gets a stream of writes. */
 final class ReplicaTerms extends NodeTerms {
@@ -31,18 +33,28 @@ final class ReplicaTerms extends NodeTerms {
             .orElseGet(() -> registry.serving(replica.shard()).isPresent());
   }
 
+  /** A retired parent counts too, because it keeps its memory for some seconds. */
   @Override
   public boolean isDuringSplit() {
-    return registry.catalog().collection(replica.shard().collectionId()).stream()
-        .filter(ShardSplits::hasChildren)
-        .flatMap(collection -> collection.getPlacementsList().stream())
-        .anyMatch(this::takesPartHere);
+    return here(shard -> shard.getChildrenCount() > 0 || ShardSplits.isBuilding(shard))
+        .findAny()
+        .isPresent();
   }
 
-  /** A retired parent keeps its memory for some seconds. */
-  private boolean takesPartHere(ShardPlacement shard) {
-    return (shard.getChildrenCount() > 0 || ShardSplits.isBuilding(shard))
-        && registry.find(new ShardId(replica.shard().collectionId(), shard.getShard())).isPresent();
+  @Override
+  public boolean isSplitAdvancing() {
+    return registry.bulkTurns().isSplitCopying()
+        || here(ShardSplits::isBuilding).anyMatch(ShardReplica::isLate);
+  }
+
+  /** The node's replicas of some shards of this collection, if that has ever been split. */
+  private Stream<ShardReplica> here(Predicate<ShardPlacement> which) {
+    long id = replica.shard().collectionId();
+    return registry.catalog().collection(id).stream()
+        .filter(ShardSplits::hasChildren)
+        .flatMap(collection -> collection.getPlacementsList().stream())
+        .filter(which)
+        .flatMap(shard -> registry.find(new ShardId(id, shard.getShard())).stream());
   }
 
   private boolean parentAwaitsEndOfImport(ShardPlacement child) {

@@ -387,7 +387,11 @@ public final class ShardReplica extends ReplicaReads {
 
   /** Whether its replay is more than two seconds behind the journal. */
   public boolean isLate() {
-    return Stamp.millis(knownStamp()) - Stamp.millis(frontier()) > LATE_MILLIS;
+    return lagMillis() > LATE_MILLIS;
+  }
+
+  private long lagMillis() {
+    return Stamp.millis(knownStamp()) - Stamp.millis(frontier());
   }
 
   /** Reports to other nodes whether the replica is being compacted. */
@@ -407,6 +411,10 @@ public final class ShardReplica extends ReplicaReads {
 
   @Override
   public boolean isGraphOverloaded() {
+    // Without the pace of the graph, an import would outrun the replay, and with it strong reads.
+    if (lagMillis() > LATE_MILLIS / 2 && isGraphPostponed()) {
+      return true;
+    }
     return measure(state ->
             state.graphs().stream().mapToLong(ShardVectors::pressing).sum()
                     > config.unlinkedOverload()

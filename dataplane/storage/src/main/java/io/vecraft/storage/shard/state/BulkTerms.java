@@ -21,6 +21,11 @@ public interface BulkTerms {
     return false;
   }
 
+  /** Whether that split is copying rows, or its children are catching up with the journal. */
+  default boolean isSplitAdvancing() {
+    return false;
+  }
+
   /** Calls {@link GraphLinker#beginBuild} unless another graph has the turn; returns if it has. */
   boolean takeTurn(GraphLinker linker);
 

@@ -94,8 +94,12 @@ public final class GraphLinker {
             && terms.mayPostpone()
             && index.builds().canBegin()
             && (isDuringSplit || terms.hasRoom(half - index.builds().bytesInUse()));
-    // After a restart in a split, one search must not have the parent built for nothing.
-    boolean isSearched = index.isSearched() && !(isDuringSplit && waiting > index.linkedCount());
+    boolean awaitsSplit =
+        isDuringSplit && waiting > index.linkedCount() && terms.isSplitAdvancing();
+    if (awaitsSplit) {
+      postponement.awaitSplit(now);
+    }
+    boolean isSearched = index.isSearched() && !awaitsSplit;
     boolean postpones = postponement.decide(couldWait, isSearched, isDuringSplit, now);
     if (postpones && isBuilding() && !isDeferring) {
       // The stream had only stalled, and its further vectors would need the whole build again.
@@ -150,7 +154,9 @@ public final class GraphLinker {
 
   /** The scratch memory of the build that is running or still to come. */
   long bytesToBuild() {
-    return isPostponed() ? index.builds().scratchBytes(index.size()) : 0;
+    return isBuilding()
+        ? index.builds().bytesInUse()
+        : isWaiting() ? index.builds().scratchBytes(index.size()) : 0;
   }
 
   /** Whether an import has ended, and no checkpoint has begun since its graph was complete. */
@@ -164,6 +170,11 @@ public final class GraphLinker {
       growth.forget();
     }
     return growth.isRunning(System.nanoTime());
+  }
+
+  /** Has the next checkpoint store the whole graph, unless an import goes on. */
+  void endGrowth() {
+    growth.forget();
   }
 
   private boolean isComplete() {

@@ -78,6 +78,13 @@ final class Postponement {
     return isOn;
   }
 
+  /** Lets a split count as a stream that no scan ends, because it is faster than a build. */
+  synchronized void awaitSplit(long now) {
+    streamsUntil = now - streamsUntil > 0 ? now : streamsUntil;
+    bannedUntil = now;
+    scansPaidAt = now;
+  }
+
   /** Notes that the stream has continued after a pause, so that only a longer one will end it. */
   synchronized void wasEarly() {
     pauseMin = Math.min(PAUSE_NANOS_MAX, 2 * pauseMin + SECOND);

@@ -500,6 +500,11 @@ public final class ShardState implements AutoCloseable {
     return unlinked;
   }
 
+  /** Has the next checkpoint store whole graphs, although an import has only just ended. */
+  public void endGrowth() {
+    graphs().forEach(ShardVectors::endGrowth);
+  }
+
   /** Whether it has vectors, and each of its graphs is left to the end of an import. */
   public boolean awaitsEndOfImport() {
     return unlinkedVectors() > 0 && graphs().stream().noneMatch(ShardVectors::wantsGraphNow);

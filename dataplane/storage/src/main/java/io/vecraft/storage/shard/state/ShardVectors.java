@@ -439,6 +439,10 @@ public final class ShardVectors implements AutoCloseable {
     return linker.map(GraphLinker::bytesToBuild).orElse(0L);
   }
 
+  void endGrowth() {
+    linker.ifPresent(GraphLinker::endGrowth);
+  }
+
   /** Whether an import has ended, so that a crash would lose many links. */
   public boolean awaitsCheckpoint() {
     return linker.filter(GraphLinker::awaitsCheckpoint).isPresent()
