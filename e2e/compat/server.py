@@ -5,19 +5,15 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
-import os
 import pathlib
-import re
-import signal
-import subprocess
 import tempfile
 import time
 import urllib.parse
 from collections.abc import Iterator
 from typing import Any
 
-START_SECONDS = 300
-STOP_SECONDS = 60
+from serving import ServerProcess, standalone
+
 CALL_SECONDS = 120
 # A release writes its data on 1 January 2025, because a restore refuses an archive that is ahead of the machine's clock.
 WRITTEN_MS = 1_735_689_600_000
@@ -43,30 +39,17 @@ def set_clock(work: pathlib.Path, millis: int) -> int:
     return offset_ms
 
 
-class Server:
+class Server(ServerProcess):
     """A standalone on a free port of this machine."""
 
     def __init__(self, program: str, data: pathlib.Path, *options: str, keys: bool = True) -> None:
         data.mkdir(parents=True, exist_ok=True)
-        self._log = data.with_name(data.name + ".log")
-        command = [program, "standalone", "--data", data, "--port", "0", *options]
-        command += ["--require-keys"] * keys
-        with self._log.open("w") as output:
-            self._process = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT)
+        command = standalone(program, data, *options, *["--require-keys"] * keys)
+        super().__init__(command, data.with_name(data.name + ".log"))
         _started.append(self)
-        self.endpoint = self._wait_until_ready()
+        self.await_ready()
         self.key = (data / "admin.key").read_text().strip() if keys else ""
         self._address = urllib.parse.urlsplit(self.endpoint).netloc
-
-    def _wait_until_ready(self) -> str:
-        give_up = time.monotonic() + START_SECONDS
-        while time.monotonic() < give_up and self._process.poll() is None:
-            ready = re.search(r"ready at (http\S+)", self._log.read_text())
-            if ready:
-                return ready.group(1)
-            time.sleep(0.05)
-        self.kill()
-        raise SystemExit(f"the server did not start:\n{self._log.read_text()}")
 
     def call(
         self, method: str, path: str, body: Any = None, headers: dict[str, str] | None = None
@@ -90,17 +73,4 @@ class Server:
 
     def errors(self) -> list[str]:
         """What the server has logged as an error."""
-        return [line for line in self._log.read_text().splitlines() if '"level":"ERROR"' in line]
-
-    def stop(self) -> None:
-        """Ends the server in order."""
-        self._end(signal.SIGTERM)
-
-    def kill(self) -> None:
-        """Ends the server as a crash does."""
-        self._end(signal.SIGKILL)
-
-    def _end(self, how: signal.Signals) -> None:
-        if self._process.poll() is None:
-            os.kill(self._process.pid, how)
-            self._process.wait(STOP_SECONDS)
+        return [line for line in self.log().splitlines() if '"level":"ERROR"' in line]

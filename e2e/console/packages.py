@@ -8,9 +8,9 @@ import sys
 import tempfile
 from pathlib import Path
 
+from serving import ServerProcess, standalone
 from visit import visit
 
-CONSOLE = "Console: "
 FOLDER = """
 import sys, vecraft
 with vecraft.connect("folder", timeout_seconds=300) as db:
@@ -21,19 +21,16 @@ with vecraft.connect("folder", timeout_seconds=300) as db:
 
 def visit_server(program: Path) -> None:
     """A server with keys, through the link of the command."""
-    with tempfile.TemporaryDirectory() as data:
-        command = [str(program), "standalone", "--data", data, "--port", "0", "--require-keys"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
-            try:
-                line = next(line for line in server.stdout or [] if line.startswith(CONSOLE))
-                environment = os.environ | {
-                    "VECRAFT_ENDPOINT": line.removeprefix(CONSOLE).strip(),
-                    "VECRAFT_API_KEY": (Path(data) / "admin.key").read_text().strip(),
-                }
-                asking = [str(program), "console", "--no-browser"]
-                visit(subprocess.check_output(asking, env=environment, text=True).strip())
-            finally:
-                server.terminate()
+    with tempfile.TemporaryDirectory() as work:
+        data = Path(work, "data")
+        command = standalone(program, data, "--require-keys")
+        with ServerProcess(command, Path(work, "log")) as server:
+            environment = os.environ | {
+                "VECRAFT_ENDPOINT": server.endpoint,
+                "VECRAFT_API_KEY": (data / "admin.key").read_text().strip(),
+            }
+            asking = [str(program), "console", "--no-browser"]
+            visit(subprocess.check_output(asking, env=environment, text=True).strip())
 
 
 def visit_folder(python: Path, work: Path) -> None:

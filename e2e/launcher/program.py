@@ -6,7 +6,6 @@ import contextlib
 import json
 import os
 import random
-import re
 import signal
 import socket
 import subprocess
@@ -16,6 +15,8 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 import httpx
+
+from serving import ServerProcess
 
 HOME = Path(__file__).resolve().parents[2]
 LAUNCHER = os.environ.get("VECRAFT", str(HOME / "vecraft"))
@@ -92,38 +93,20 @@ class Program:
             server.kill()
 
 
-class Server:
-    """A process of `vecraft standalone`, or of a role of a cluster."""
-
-    endpoint: str
+class Server(ServerProcess):
+    """A process of `vecraft standalone`, or of a role of a cluster, with its clients."""
 
     def __init__(
         self, program: Program, log: Path, arguments: tuple[object, ...], env: Environment | None
     ) -> None:
+        command = [*program.launcher, *arguments]
+        super().__init__(command, log, cwd=program.directory, env=program.environment(env))
         self._program = program
-        self._log = log
         self.http = httpx.Client(timeout=TIMEOUT_S, trust_env=False)
-        with log.open("wb") as output:
-            self.process = subprocess.Popen(
-                [*program.launcher, *map(str, arguments)],
-                cwd=program.directory,
-                env=program.environment(env),
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=subprocess.STDOUT,
-            )
 
     def await_ready(self) -> None:
-        def announced() -> re.Match[str] | None:
-            assert self.process.poll() is None, f"the server ended:\n{self.log()}"
-            return re.search(r"^Vecraft is ready at (\S+)\n", self.log(), re.MULTILINE)
-
-        self.endpoint = until(announced, "the server")[1]
+        super().await_ready()
         self.http.base_url = httpx.URL(self.endpoint)
-
-    def log(self) -> str:
-        """Standard output and standard error so far."""
-        return self._log.read_text(encoding="utf-8", errors="replace")
 
     def run(
         self, *arguments: object, code: int | None = 0, env: Environment | None = None
@@ -138,13 +121,6 @@ class Server:
         assert response.is_success, f"{method} {path}: {response.status_code} {response.text}"
         return json.loads(response.content or "null")
 
-    def stop(self) -> None:
-        self._end(signal.SIGTERM)
-
-    def kill(self) -> None:
-        self._end(signal.SIGKILL)
-
     def _end(self, how: signal.Signals) -> None:
         self.http.close()
-        self.process.send_signal(how)
-        self.process.wait(TIMEOUT_S)
+        super()._end(how)

@@ -2,6 +2,7 @@
 
 Packages leave out classes that seem unused, so a part may fail there and nowhere else.
 The working directory has the key issuer.pem, and a token that it has signed in the file token.
+A copy of e2e/launcher/serving.py lies beside this script.
 """
 
 from __future__ import annotations
@@ -9,13 +10,13 @@ from __future__ import annotations
 import contextlib
 import json
 import socket
-import subprocess
 import sys
 import tempfile
 import urllib.request
 from pathlib import Path
 
-READY = "Vecraft is ready at "
+from serving import ServerProcess, standalone
+
 ISSUER = {
     "name": "app",
     "issuer": "app",
@@ -72,15 +73,11 @@ def free_port() -> int:
 def main(program: str) -> None:
     port = free_port()
     Path("issuers.json").write_text(json.dumps({"issuers": [ISSUER]}))
-    with tempfile.TemporaryDirectory() as data:
-        command = [program, "standalone", "--data", data, "--port", "0"]
-        command += ["--qdrant-port", str(port), "--issuers", "issuers.json"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
-            try:
-                ready = next(line for line in server.stdout or [] if line.startswith(READY))
-                use(ready.removeprefix(READY).strip(), f"http://127.0.0.1:{port}")
-            finally:
-                server.terminate()
+    with tempfile.TemporaryDirectory() as work:
+        options = ["--qdrant-port", port, "--issuers", "issuers.json"]
+        command = standalone(program, Path(work, "data"), *options)
+        with ServerProcess(command, Path(work, "log")) as server:
+            use(server.endpoint, f"http://127.0.0.1:{port}")
 
 
 if __name__ == "__main__":

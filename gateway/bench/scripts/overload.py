@@ -294,7 +294,7 @@ def main() -> None:
     reporting.begin({name: vars(options)[name] for name in ("records", "seconds", "rounds")})
     with (
         tempfile.TemporaryDirectory() as data,
-        running.server(data, launcher=options.launcher) as (endpoint, _),
+        running.server(data, launcher=options.launcher) as endpoint,
     ):
         fill(Client(endpoint), options.records)
         load = Load(urllib.parse.urlsplit(endpoint).port or 0, options.records // 10)

@@ -119,7 +119,7 @@ def main() -> None:
         with tempfile.TemporaryDirectory() as directory:
             work = Path(directory)
             archive = work / "archive"
-            with running.server(work / "original", f"--archive={archive}") as (endpoint, _):
+            with running.server(work / "original", f"--archive={archive}") as endpoint:
                 client = Client(endpoint, reuse=False)
                 keep(client, work, options.vectors)
                 for _ in range(times):

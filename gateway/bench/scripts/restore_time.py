@@ -40,7 +40,7 @@ def run(*command: object) -> str:
 
 @contextlib.contextmanager
 def server(launcher: pathlib.Path, data: pathlib.Path, *flags: str) -> Iterator[Client]:
-    with running.server(data, *flags, launcher=launcher, log=None) as (endpoint, _):
+    with running.server(data, *flags, launcher=launcher) as endpoint:
         yield Client(endpoint, reuse=False)
     shutil.rmtree(data)
 

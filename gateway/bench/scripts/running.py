@@ -5,10 +5,14 @@ import json
 import os
 import pathlib
 import subprocess
+import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "e2e/launcher"))
+from serving import ServerProcess, standalone
 
 LAUNCHER = pathlib.Path(__file__).resolve().parents[3] / "vecraft"
 TICKS = os.sysconf("SC_CLK_TCK")
@@ -25,22 +29,16 @@ def vecraft(*arguments: str, launcher: str | pathlib.Path = LAUNCHER) -> str:
 
 @contextlib.contextmanager
 def server(
-    data: str | pathlib.Path,
-    *flags: str,
-    launcher: str | pathlib.Path = LAUNCHER,
-    log: int | None = subprocess.DEVNULL,
-) -> Iterator[tuple[str, int]]:
-    """Yields the endpoint and the process id of a single server."""
-    command = [str(launcher), "standalone", "--port=0", f"--data={data}", *flags]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, text=True) as process:
+    data: str | pathlib.Path, *flags: str, launcher: str | pathlib.Path = LAUNCHER
+) -> Iterator[str]:
+    """Yields the endpoint of a single server, and shows its log if the measurement fails."""
+    command = standalone(launcher, pathlib.Path(data), *flags)
+    with tempfile.NamedTemporaryFile() as log, ServerProcess(command, pathlib.Path(log.name)) as it:
         try:
-            ready = next((line for line in process.stdout or () if "ready at " in line), None)
-            if not ready:
-                raise subprocess.CalledProcessError(process.wait(), command)
-            yield ready.split()[-1], process.pid
-        finally:
-            process.terminate()
-            process.communicate()
+            yield it.endpoint
+        except Exception:
+            print(it.log(), file=sys.stderr)
+            raise
 
 
 @contextlib.contextmanager

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import os
 import pathlib
-import re
-import subprocess
-import time
 import uuid
 from collections.abc import Iterator
 
 import pytest
+from serving import ServerProcess, standalone
 
 from vecraft_client import VecraftClient
 
@@ -24,33 +22,10 @@ def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         yield os.environ["VECRAFT_ENDPOINT"]
         return
     directory = tmp_path_factory.mktemp("vecraft")
-    log = directory / "server.log"
-    with log.open("w") as output:
-        server = subprocess.Popen(
-            [
-                *(ROOT / "vecraft", "standalone", "--port", "0"),
-                *("--data", directory / "data", "--archive", directory / "archive"),
-            ],
-            stdout=output,
-            stderr=subprocess.STDOUT,
-        )
-    try:
-        yield _wait_until_ready(server, log)
-    finally:
-        server.terminate()
-        assert server.wait(timeout=60) in (0, 143), log.read_text()
-
-
-def _wait_until_ready(server: subprocess.Popen[bytes], log: pathlib.Path) -> str:
-    give_up = time.monotonic() + 300
-    while time.monotonic() < give_up:
-        ready = re.search(r"ready at (http\S+)", log.read_text())
-        if ready:
-            return ready.group(1)
-        if server.poll() is not None:
-            break
-        time.sleep(0.1)
-    raise AssertionError(f"the server did not start:\n{log.read_text()}")
+    command = standalone(ROOT / "vecraft", directory / "data", "--archive", directory / "archive")
+    with ServerProcess(command, directory / "server.log") as server:
+        yield server.endpoint
+    assert server.process.returncode in (0, 143), server.log()
 
 
 @pytest.fixture
