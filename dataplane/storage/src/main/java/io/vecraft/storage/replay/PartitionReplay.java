@@ -194,8 +194,11 @@ public final class PartitionReplay implements AutoCloseable {
       advance(wanted, Deadline.afterMillis(CLOSE_TIMEOUT_MS), settings.pullBytes());
       decideOverdue(Deadline.afterMillis(CLOSE_TIMEOUT_MS));
     } catch (VecraftException e) {
-      LOG.info("partition {} is not replayed for now: {}", merge.dataPartition(), e.toString());
-      Thread.sleep(PAUSE);
+      // A replay also ends when a replica joins, which is no failure of the partition.
+      if (!closed) {
+        LOG.info("partition {} is not replayed for now: {}", merge.dataPartition(), e.toString());
+        Thread.sleep(PAUSE);
+      }
     }
   }
 
