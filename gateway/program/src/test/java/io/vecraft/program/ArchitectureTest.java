@@ -432,7 +432,7 @@ class ArchitectureTest {
     String name = access.getName();
     return access.getTarget().getRawReturnType().isEquivalentTo(void.class)
         // The last one only measures the time of searches.
-        ? !name.matches("check|read|readAhead|score|scannedWaiting")
+        ? !name.matches("check|ordinals|read|readAhead|score|scannedWaiting")
         : name.matches(
             "<init>|create|open|add|append|store.*|cut|commit|checkpoint|releasables|siblings.*"
                 + "|step|follow|link(Some|Next)|(review|encode|build)Next|deferBuild");
