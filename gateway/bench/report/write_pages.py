@@ -125,10 +125,13 @@ def goals() -> str:
     return table(["comparison", "result", "goal"], lines)
 
 
+def system(row: Row) -> str:
+    return f"{row['system']} {row['version']}".strip().replace("LAUNCHER_OF_", "vecraft ")
+
+
 def headline() -> str:
-    rows = {row["request"]: row for row in read("live")["live"]}
-    names = ("no filter", "10% match", "1% match", "search and ten inserts", "newest ten")
-    lines = (with_recall(rows[name]) for name in names)
+    systems = [row for row in read("million")["systems"] if "LAUNCHER" not in row["system"]]
+    lines = ([system(row), row["load us"], row["tuned ms"]] for row in systems)
     kills = read("vanish")["kills"]
     pause = max(kill[f"{kind} longest_pause_ms"] for kill in kills for kind in ("writes", "reads"))
     failed = sum(kill["writes failed"] + kill["reads failed"] for kill in kills)
@@ -146,17 +149,17 @@ def headline() -> str:
             f"it completes {completed:.0f}% of its capacity, and refuses the rest",
         ],
     ]
-    return table(["request", *LIVE_ENGINES], lines) + "\n" + table(["event", "result"], events)
+    header = ["system", "load of a vector, µs", "search, ms"]
+    return table(header, lines) + "\n" + table(["event", "result"], events)
 
 
 def million() -> str:
     systems = read("million")["systems"]
 
     def line(row: Row) -> Line:
-        name = f"{row['system']} {row['version']}".strip().replace("LAUNCHER_OF_", "vecraft ")
         default = f"{number(row['default ms'])} ({number(row['default recall'])})"
         load, tuned = (systems[0][figure] / row[figure] for figure in ("load us", "tuned ms"))
-        return [name, row["load us"], load, default, row["tuned ms"], tuned]
+        return [system(row), row["load us"], load, default, row["tuned ms"], tuned]
 
     header = ["system", "load, µs", "ratio", "default search, ms", "tuned search, ms", "ratio"]
     return table(header, map(line, systems))
