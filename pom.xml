@@ -68,40 +68,41 @@
     <argLine/>
 
     <antlr.version>4.13.2</antlr.version>
-    <archunit.version>1.5.0</archunit.version>
-    <armeria.version>1.36.0</armeria.version>
+    <archunit.version>1.5.1</archunit.version>
+    <armeria.version>1.43.1</armeria.version>
     <assertj.version>3.27.7</assertj.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <awssdk.version>2.59.7</awssdk.version>
-    <azure.version>1.3.8</azure.version>
-    <brotli4j.version>1.23.0</brotli4j.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <azure.version>1.3.10</azure.version>
+    <brotli4j.version>1.24.0</brotli4j.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <fabric8.version>7.8.0</fabric8.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <fabric8.version>7.9.0</fabric8.version>
     <gjf.version>2.0.0</gjf.version>
-    <google.auth.version>1.58.0</google.auth.version>
-    <google.http.version>2.2.0</google.http.version>
-    <grpc.version>1.85.1</grpc.version>
-    <grpc.generator.version>1.83.1</grpc.generator.version>
-    <jackson.version>2.22.4</jackson.version>
+    <google.auth.version>1.61.0</google.auth.version>
+    <google.http.version>2.2.1</google.http.version>
+    <grpc.version>1.86.0</grpc.version>
+    <grpc.generator.version>1.86.0</grpc.generator.version>
+    <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <langchain4j.version>1.19.0</langchain4j.version>
-    <lucene.version>10.6.0</lucene.version>
+    <langchain4j.version>1.26.0</langchain4j.version>
+    <lucene.version>10.6.1</lucene.version>
     <!-- Later versions send telemetry from Linux and macOS; RuntimeLibrariesTest checks that. -->
     <onnxruntime.version>1.28.0</onnxruntime.version>
     <!-- Version 0.40.0 has the same Hugging Face library, but needs glibc 2.34. -->
     <tokenizers.version>0.33.0</tokenizers.version>
-    <mcp.version>2.2.0</mcp.version>
+    <mcp.version>2.2.1</mcp.version>
     <jmh.version>1.37</jmh.version>
+    <!-- Later versions print text that is not about the properties. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <lincheck.version>3.7</lincheck.version>
-    <otel.version>1.65.0</otel.version>
-    <otel.instrumentation.version>2.31.1-alpha</otel.instrumentation.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <otel.version>1.69.1</otel.version>
+    <otel.instrumentation.version>2.34.0-alpha</otel.instrumentation.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
   </properties>
 
@@ -173,18 +174,18 @@
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
       </exclusions></dependency>
-      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.11.0</version></dependency>
-      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.17.1</version></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>${brotli4j.version}</version></dependency>
-      <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>8.19.0</version></dependency>
+      <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>8.24.0</version></dependency>
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>9.2.1</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
-      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-9</version></dependency>
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
       <!-- google-cloud-storage wraps this client in 45 MB more. -->
-      <dependency><groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20260524-2.0.0</version></dependency>
+      <dependency><groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20261117-2.9.4</version></dependency>
       <!-- The JDK's HTTP client is enough. -->
-      <dependency><groupId>com.google.api-client</groupId><artifactId>google-api-client</artifactId><version>2.9.2</version><exclusions>
+      <dependency><groupId>com.google.api-client</groupId><artifactId>google-api-client</artifactId><version>2.9.4</version><exclusions>
         <exclusion><groupId>com.google.http-client</groupId><artifactId>google-http-client-apache-v2</artifactId></exclusion>
         <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
       </exclusions></dependency>
@@ -195,16 +196,16 @@
         <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
       </exclusions></dependency>
       <dependency><groupId>com.google.http-client</groupId><artifactId>google-http-client-gson</artifactId><version>${google.http.version}</version></dependency>
-      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.64.1</version></dependency>
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
-      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.52.0</version></dependency>
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.85.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency>
         <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version>
         <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.19.0</version></dependency>
-      <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>4.4.0</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.23.0</version></dependency>
+      <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>4.4.1</version></dependency>
       <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>1.1.0.Beta3</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version></dependency>
@@ -212,7 +213,8 @@
       <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-json-jackson2</artifactId><version>${mcp.version}</version></dependency>
       <!-- The MCP SDK names a release candidate. -->
       <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>3.9.1</version></dependency>
-      <!-- Its messages and service classes are used; its transport would be another Netty. -->
+      <!-- Its messages and service classes are used; its transport would be another Netty.
+           They decide which fields the server accepts, so a later version needs code for each new field. -->
       <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>1.19.0</version><exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
       </exclusions></dependency>
@@ -222,7 +224,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version><exclusions>
         <exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion>
       </exclusions></dependency>
-      <dependency><groupId>io.fabric8</groupId><artifactId>generator-annotations</artifactId><version>7.7.0</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>generator-annotations</artifactId><version>7.9.0</version></dependency>
       <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework</artifactId><version>5.2.3</version></dependency>
       <!-- jetcd's transport brings HTTP/3, QUIC and a second Jackson, none of which it uses here. -->
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version><exclusions>
@@ -238,8 +240,8 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.86</version></dependency>
-      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.86</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.87</version></dependency>
       <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId><version>0.20.2</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
@@ -253,12 +255,12 @@
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>5.0.0</version></dependency>
-      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>0.30.0</version></dependency>
-      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.6.29</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>0.33.0</version></dependency>
+      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>2.0.0</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>2.0.20</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
-      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.8</version></dependency>
-      <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>3.54.1.0</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.13</version></dependency>
+      <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>3.55.0.0</version></dependency>
 
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
@@ -298,11 +300,11 @@
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>5.1.8</version>
+          <version>5.1.14</version>
           <configuration>
             <protoc>${protobuf.version}</protoc>
             <plugins>
@@ -343,7 +345,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -406,9 +408,9 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
+            <version>3.8.0</version>
             <dependencies>
-              <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.12.1</version></dependency>
+              <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.14.0</version></dependency>
             </dependencies>
             <executions>
               <execution>
@@ -417,7 +419,7 @@
                 <goals><goal>enforce</goal></goals>
                 <configuration>
                   <rules>
-                    <requireMavenVersion><version>3.9.6</version></requireMavenVersion>
+                    <requireMavenVersion><version>3.10</version></requireMavenVersion>
                     <dependencyConvergence/>
                     <requireUpperBoundDeps/>
                   </rules>
@@ -533,7 +535,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <excludes><exclude>target/**</exclude></excludes>

@@ -20,7 +20,7 @@
       <plugin>
         <groupId>io.fabric8</groupId>
         <artifactId>crd-generator-maven-plugin</artifactId>
-        <version>7.5.2</version>
+        <version>7.9.0</version>
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>
       </plugin>
     </plugins>

@@ -18,7 +18,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-qdrant</artifactId><version>1.18.1-beta28</version><scope>test</scope></dependency>
-    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-qdrant-store</artifactId><version>2.0.0</version><scope>test</scope></dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-qdrant</artifactId><version>1.24.0-beta34</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-qdrant-store</artifactId><version>2.1.0</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -50,7 +50,7 @@
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.2.0</version>
+        <version>10.1.1</version>
         <executions><execution><phase>generate-resources</phase><goals><goal>revision</goal></goals></execution></executions>
         <configuration>
           <!-- pip makes a partial clone, which only git itself reads. -->

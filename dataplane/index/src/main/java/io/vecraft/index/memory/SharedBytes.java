@@ -41,6 +41,7 @@ public final class SharedBytes {
     return allocate(bytes, bytes >= BlobFile.MAPPED_BYTES_MIN);
   }
 
+  @SuppressWarnings("MustBeClosedChecker") // The last user closes the arena.
   private static SharedBytes allocate(long bytes, boolean releasable) {
     if (bytes <= COLLECTED_BYTES_MAX) {
       return new SharedBytes(OffHeap.allocate(Arena.ofAuto(), bytes), null, null, false);
@@ -63,6 +64,7 @@ public final class SharedBytes {
    *
    * @throws DamagedBlockException if the file is missing or not the one named
    */
+  @SuppressWarnings("MustBeClosedChecker") // The last user closes the arena.
   public static SharedBytes open(Path directory, StoredFile stored) throws IOException {
     Arena arena = stored.length() > COLLECTED_BYTES_MAX ? Arena.ofShared() : null;
     try {

@@ -52,6 +52,7 @@ final class TextOutput extends IndexOutput {
     }
   }
 
+  @SuppressWarnings("MustBeClosedChecker") // The arena is closed with this output.
   private void makeRoom() {
     if (buffer.length < BUFFER_BYTES_MAX) {
       buffer = Arrays.copyOf(buffer, 2 * buffer.length);

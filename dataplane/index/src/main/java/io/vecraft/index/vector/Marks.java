@@ -136,6 +136,7 @@ final class Marks {
   }
 
   /** Keeps the marks of the present walk, and perhaps others. */
+  @SuppressWarnings("MustBeClosedChecker") // The marks keep the arena beyond this call.
   private void grow(int needed) {
     int bytes = needed + (needed >>> 2);
     MemorySegment before = all.asSlice(0, used);
