@@ -120,7 +120,7 @@ def test_java_trusts_the_public_authorities(image: Image) -> None:
 def test_the_compiler_of_its_kernel_computes_the_bits_of_x86(image: Image, tmp_path: Path) -> None:
     """KernelBuildTest does the same for GCC. It covers functions that no server here calls."""
     zig = subprocess.check_output([HOME / "gateway/package/tool", "zig"], text=True).strip()
-    options = ["-std=c11", "-O3", "-ffp-contract=off", ALL_BITS, "-o"]
+    options = ["-std=c23", "-O3", "-ffp-contract=off", ALL_BITS, "-o"]
     subprocess.run(["cc", *options, tmp_path / "x86"], check=True)
     subprocess.run(
         [zig, "cc", "-target", "aarch64-linux-gnu", *options, tmp_path / "arm"],

@@ -57,7 +57,7 @@ class KernelBuildTest {
       return;
     }
     String arguments =
-        " -std=c11 "
+        " -std=c2x "
             + level
             + " -ffp-contract=off -o \"$1/bits\" src/test/c/all_bits.c && %s \"$1/bits\" "
             + Long.getLong("vecraft.seed", 1);
