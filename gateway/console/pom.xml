@@ -26,7 +26,7 @@
       <plugin>
         <groupId>io.github.download-maven-plugin</groupId>
         <artifactId>download-maven-plugin</artifactId>
-        <version>2.1.0</version>
+        <version>2.2.0</version>
         <configuration>
           <outputDirectory>${npm.directory}</outputDirectory>
           <alwaysVerifyChecksum>true</alwaysVerifyChecksum>
@@ -37,8 +37,8 @@
             <phase>generate-resources</phase>
             <goals><goal>wget</goal></goals>
             <configuration>
-              <url>${npm.registry}/preact/-/preact-10.29.8.tgz</url>
-              <sha512>7a3d9a559faf67c58eeedbe541644cf4deb70342b317dab899625f0d41e061a2287d663d86eef841d9d0ae3a0f326662dbf9d9e603746c9090178f7142ac74f5</sha512>
+              <url>${npm.registry}/preact/-/preact-11.3.0.tgz</url>
+              <sha512>c15ae4f0981883aa6b445bdd1acb0f23e64314d29ce6c0258a1b68bd0ffd6622d882a72d40c182ce55ee3d4798b803bb5b08d33cb86fb2b0fec4cac766a74a7e</sha512>
               <outputFileName>preact.tgz</outputFileName>
             </configuration>
           </execution>
@@ -77,7 +77,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>vendor</id>
@@ -89,8 +89,8 @@
                 <untar src="${npm.directory}/htm.tgz" dest="${npm.directory}/htm" compression="gzip"/>
                 <untar src="${npm.directory}/umap-js.tgz" dest="${npm.directory}/umap-js" compression="gzip"/>
                 <untar src="${npm.directory}/papaparse.tgz" dest="${npm.directory}/papaparse" compression="gzip"/>
-                <copy file="${npm.directory}/preact/package/dist/preact.module.js" tofile="${vendor.directory}/preact.js" overwrite="true"/>
-                <copy file="${npm.directory}/preact/package/hooks/dist/hooks.module.js" tofile="${vendor.directory}/hooks.js" overwrite="true"/>
+                <copy file="${npm.directory}/preact/package/dist/preact.mjs" tofile="${vendor.directory}/preact.js" overwrite="true"/>
+                <copy file="${npm.directory}/preact/package/hooks/dist/hooks.mjs" tofile="${vendor.directory}/hooks.js" overwrite="true"/>
                 <copy file="${npm.directory}/htm/package/dist/htm.module.js" tofile="${vendor.directory}/htm.js" overwrite="true"/>
                 <copy file="${npm.directory}/umap-js/package/lib/umap-js.min.js" tofile="${vendor.directory}/umap.js" overwrite="true"/>
                 <!-- An import map would be an inline script, which the content security policy forbids. -->
