@@ -22,9 +22,9 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25"}
       - uses: actions/setup-python@v5
-        with: {python-version: "3.12"}
+        with: {python-version-file: .python-version}
       - uses: actions/setup-node@v4
-        with: {node-version: "22"}
+        with: {node-version: "26"}
       - uses: azure/setup-helm@v4
       - run: VECRAFT_REPOSITORY=$(echo "ghcr.io/$GITHUB_REPOSITORY" | tr '[:upper:]' '[:lower:]') ./vecraft package release
       - run: gateway/package/try-release

@@ -29,6 +29,10 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: actions/setup-python@v5
+        with: {python-version-file: .python-version}
+      - uses: actions/setup-node@v4
+        with: {node-version: "26"}
       - run: ./vecraft test
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -54,6 +58,10 @@ jobs:
         with: {fetch-depth: 0}
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: actions/setup-python@v5
+        with: {python-version-file: .python-version}
+      - uses: actions/setup-node@v4
+        with: {node-version: "26"}
       # The newest PostgreSQL comes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
@@ -73,4 +81,8 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: actions/setup-python@v5
+        with: {python-version-file: .python-version}
+      - uses: actions/setup-node@v4
+        with: {node-version: "26"}
       - run: ./vecraft test --only dataplane/index python

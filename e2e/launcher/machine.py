@@ -15,7 +15,7 @@ def needs(what: str, *command: object) -> None:
     """Leaves the test out unless the command succeeds."""
     try:
         subprocess.run([*map(str, command)], check=True, capture_output=True)
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         pytest.skip(f"needs {what}")
 
 

@@ -12,7 +12,7 @@ import subprocess
 import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import httpx
 
@@ -23,12 +23,11 @@ LAUNCHER = os.environ.get("VECRAFT", str(HOME / "vecraft"))
 SEED = int(os.environ.get("VECRAFT_SEED", "1"))
 TIMEOUT_S = 180
 
-T = TypeVar("T")
 Environment = Mapping[str, str | None]
 """Changes to the environment of the test; None removes a variable."""
 
 
-def until(condition: Callable[[], T | None], what: str = "the condition") -> T:
+def until[T](condition: Callable[[], T | None], what: str = "the condition") -> T:
     """Returns the first true result of the condition."""
     deadline = time.monotonic() + TIMEOUT_S
     while not (result := condition()):

@@ -336,7 +336,7 @@ def without_nulls(stored: Stored) -> Stored:
 def assert_warned(case: Case, shown: list[str]) -> None:
     expected = [warning for warning in (case.warning, case.last_warning) if warning]
     assert len(shown) == len(expected), shown
-    assert all(map(re.search, expected, shown)), shown
+    assert all(map(re.search, expected, shown, strict=False)), shown
 
 
 @pytest.mark.parametrize(("case", "writer"), RUNS)

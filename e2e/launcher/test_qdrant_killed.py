@@ -59,7 +59,7 @@ def test_every_completed_write_survives_a_kill(program: Program) -> None:
             for step in itertools.count():
                 try:
                     assert send(client, protocol, step).status == m.UpdateStatus.COMPLETED
-                except (ResponseHandlingException, grpc.RpcError):
+                except ResponseHandlingException, grpc.RpcError:
                     return
                 completed[protocol] = step + 1
 

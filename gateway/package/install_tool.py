@@ -16,7 +16,7 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-RATTLER = "py-rattler==0.30.0"
+RATTLER = "py-rattler==0.30.2"
 
 
 def described(name: str) -> configparser.SectionProxy:

@@ -31,7 +31,7 @@ class Work:
     """That a journal node has stored, or a storage node has pulled."""
     cpu_s: float
 
-    def since(self, before: "Work") -> "Work":
+    def since(self, before: Work) -> Work:
         return Work(
             self.entries - before.entries, self.bytes - before.bytes, self.cpu_s - before.cpu_s
         )

@@ -77,7 +77,7 @@ class Caller:
         writer.write(head.encode() + body)
         try:
             status = await asyncio.wait_for(self._read(reader), timeout_s)
-        except (OSError, EOFError):
+        except OSError, EOFError:
             writer.close()
             return TIMED_OUT, time.monotonic() - began
         self.idle.append((reader, writer))

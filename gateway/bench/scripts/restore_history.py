@@ -88,7 +88,7 @@ def restore(archive: Path, expected: str) -> dict[str, float]:
             try:
                 hits = client.call("POST", DOCS + "/search", query)["results"]
                 return len(hits) == query["k"] and checksum(client) == expected
-            except (Refused, KeyError):
+            except Refused, KeyError:
                 return False
 
         if not happens(PATIENCE_S, serves):

@@ -80,7 +80,7 @@ def compiler_seconds(pids: Sequence[int]) -> float:
             try:
                 if (task / "comm").read_text().startswith(("C1 Compiler", "C2 Compiler")):
                     total += seconds(task / "stat")
-            except (FileNotFoundError, ProcessLookupError):
+            except FileNotFoundError, ProcessLookupError:
                 pass  # It has ended.
     return total
 

@@ -7,7 +7,7 @@ import json
 import math
 from collections.abc import Callable
 from dataclasses import asdict
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from typing import Any
@@ -31,11 +31,10 @@ from vecraft_client import (
     VecraftWarning,
 )
 
-UTC = timezone.utc
 BATCH = {"results": [{"id": "a", "version": "7", "outcome": "written"}], "hlc": "7"}
 
 
-class Colour(str, Enum):
+class Colour(str, Enum):  # noqa: UP042
     RED = "red"
 
 

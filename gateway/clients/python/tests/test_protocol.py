@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import httpx
@@ -210,7 +210,7 @@ def test_a_client_carries_no_token() -> None:
 def test_arrays_and_moments() -> None:
     server = Server(ok(NOTHING_FOUND))
     server.client().vector_search(
-        np.array([0.5, 2], dtype=np.float32), as_of=datetime(2026, 11, 23, tzinfo=timezone.utc)
+        np.array([0.5, 2], dtype=np.float32), as_of=datetime(2026, 11, 23, tzinfo=UTC)
     )
     assert server.body() == {"k": 10, "vector": [0.5, 2.0], "as_of": "2026-11-23T00:00:00+00:00"}
 

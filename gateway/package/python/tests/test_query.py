@@ -8,7 +8,7 @@ import json
 import math
 import pickle
 from collections.abc import Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,7 @@ from vecraft_client import AsyncVecraftClient, InvalidArgumentError
 
 import vecraft
 
-DAY = datetime(2026, 1, 2, tzinfo=timezone.utc)
+DAY = datetime(2026, 1, 2, tzinfo=UTC)
 ROWS = [
     {"id": 1, "vector": [1, 0], "text": "😀 red <b>shoes</b>", "tag": "shoes", "at": DAY},
     {"id": 2, "vector": [0.8, 0.6], "text": "blue shoes for the long road", "tag": "shoes"},

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import numpy as np
 import pandas as pd
@@ -31,7 +31,7 @@ def test_queries_are_vectors_dictionaries_or_a_table(docs: vecraft.Collection) -
 
 
 def test_boosts_take_times_and_durations(docs: vecraft.Collection) -> None:
-    day, week = datetime(2020, 1, 8, tzinfo=timezone.utc), timedelta(weeks=1)
+    day, week = datetime(2020, 1, 8, tzinfo=UTC), timedelta(weeks=1)
     docs.upsert([{"id": i, "vector": [1, 0, 0, 0], "at": day + i * week} for i in range(2)])
     near = {"field": "at", "near": day + week, "half": week}
     assert [hit.scores["boost"] for hit in docs.search([1, 0, 0, 0], boost=near)] == [2, 1.5]

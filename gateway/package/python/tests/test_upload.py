@@ -81,7 +81,7 @@ def test_values_are_what_the_manual_says(docs: vecraft.Collection) -> None:
     docs.upload(frame())
     assert [docs.get(f"r{i}").metadata["note"] for i in range(5)] == [None, None, None, "x", 0.5]
     assert docs.get("r0").metadata["seen"] == "2024-03-01T00:00:00Z"
-    assert docs.count({"seen": datetime.datetime(2024, 3, 1, tzinfo=datetime.timezone.utc)}) == N
+    assert docs.count({"seen": datetime.datetime(2024, 3, 1, tzinfo=datetime.UTC)}) == N
 
 
 @pytest.mark.parametrize("ids", [None, np.arange(N)])

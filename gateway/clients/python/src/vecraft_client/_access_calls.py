@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from datetime import datetime, timedelta, timezone
-from typing import Any, TypeVar
+from datetime import UTC, datetime, timedelta
+from typing import Any
 from urllib.parse import quote
 
 from . import _values
 from ._call import Call
 from ._types import Json
 from ._values import refused
-
-T = TypeVar("T")
 
 Texts = Iterable[str] | str
 #: A time with a zone, a span from now, RFC 3339 text, or "never".
@@ -31,15 +29,15 @@ def id_segment(id: str) -> str:
     return segment(id, "id")
 
 
-def read(path: str, parse: Callable[[Json], T], **query: str) -> Call[T]:
+def read[T](path: str, parse: Callable[[Json], T], **query: str) -> Call[T]:
     return Call("GET", path, lambda a: parse(a.body), query=query)
 
 
-def each(field: str, parse: Callable[[Json], T]) -> Callable[[Json], list[T]]:
+def each[T](field: str, parse: Callable[[Json], T]) -> Callable[[Json], list[T]]:
     return lambda body: [parse(item) for item in body[field]]
 
 
-def write(
+def write[T](
     method: str, path: str, parse: Callable[[Json], T], body: Json | None = None, **query: str
 ) -> Call[T]:
     encoded = None if body is None else _values.encode(body)
@@ -82,7 +80,7 @@ def _is_unicode(text: str) -> bool:
 def key(name: str | None, grants: Texts | None, expires: Expiry | None, owner: str | None) -> Json:
     body = texts(name=name) | lists(grants=grants)
     if isinstance(expires, timedelta):
-        expires = datetime.now(timezone.utc) + expires
+        expires = datetime.now(UTC) + expires
     if expires is not None:
         body["expires"] = None if expires == "never" else _values.moment_of(expires, "expires")
     if owner is not None:

@@ -47,7 +47,7 @@ class AsyncConnections:
         target, timeout = self._target, self._timeout_seconds
         try:
             await asyncio.wait_for(pool.places.acquire(), timeout if pool.places.locked() else None)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             raise httpx.PoolTimeout(f"all {CONNECTIONS_MAX} connections are in use") from None
         connection = None
         try:
@@ -135,7 +135,7 @@ async def _connect(target: Target, port: int, timeout_seconds: float | None) -> 
     try:
         connecting = loop.create_connection(lambda: connection, target.host, port, **options)
         await asyncio.wait_for(connecting, timeout_seconds)
-    except (asyncio.TimeoutError, TimeoutError) as e:
+    except TimeoutError as e:
         raise httpx.ConnectTimeout(str(e)) from e
     except OSError as e:
         raise httpx.ConnectError(str(e) or type(e).__name__) from e

@@ -101,7 +101,7 @@ def _end(token: str) -> float:
     try:
         _, claims, _ = token.split(".")
         return float(json.loads(base64.urlsafe_b64decode(claims + "=="))["exp"])
-    except (ValueError, KeyError, TypeError, OverflowError):
+    except ValueError, KeyError, TypeError, OverflowError:
         return math.inf
 
 

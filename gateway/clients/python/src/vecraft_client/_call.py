@@ -6,7 +6,6 @@ import json
 import os
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Generic, TypeVar
 
 import msgspec
 
@@ -17,8 +16,6 @@ from ._warn import warn
 from ._wire import Response
 from .errors import VecraftError, error_for
 from .models import ConsistencyLevel
-
-T = TypeVar("T")
 
 #: How long a server works on a request by its defaults, and at most when asked for more.
 SERVER_SECONDS = 30
@@ -36,7 +33,7 @@ class Answer:
 
 
 @dataclass(slots=True)
-class Call(Generic[T]):
+class Call[T]:
     """One call. ``parse`` reads its answer; ``again`` says that an answer needs another try."""
 
     method: str
@@ -102,7 +99,7 @@ def parse_json(content: bytes) -> Json | None:
     """The object in an answer, None when it is not one."""
     try:
         body = msgspec.json.decode(content)
-    except (msgspec.DecodeError, ValueError):
+    except msgspec.DecodeError, ValueError:
         try:
             # The slower parser also takes what metadata may hold, such as the number 1e400.
             body = json.loads(content)
@@ -135,7 +132,7 @@ def refuses_token(error: VecraftError) -> bool:
     )
 
 
-def result_of(call: Call[T], answer: Answer) -> T:
+def result_of[T](call: Call[T], answer: Answer) -> T:
     """What the call returns.
 
     Raises:

@@ -39,7 +39,7 @@ class Checkpoint:
                 self.rows = int(before["rows"])
                 # Files of earlier releases have no digests, and so vouch for no row.
                 self._batches = [(int(end), digest) for end, digest in before.get("batches", ())]
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             raise _values.refused(
                 f"{self.path} is not a checkpoint of an upload", "checkpoint"
             ) from None

@@ -168,7 +168,7 @@ def _arrow_lists(column: Any, name: str) -> list[Any]:
         try:
             # Vectors are much faster as arrays.
             return list(column.to_numpy(zero_copy_only=False))
-        except (ImportError, NotImplementedError):
+        except ImportError, NotImplementedError:
             pass
     lengths = pyarrow.compute.list_value_length(column).to_pylist()
     return _lists(_arrow(column.flatten(), name), lengths)

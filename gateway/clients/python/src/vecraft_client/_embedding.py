@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 #: ``"english"``, ``"multilingual"``, a local model by its name or folder, ``"hashing"``, or the
 #: settings of a provider.
-Embedding: TypeAlias = str | os.PathLike[str] | Mapping[str, Any]
+type Embedding = str | os.PathLike[str] | Mapping[str, Any]
 #: Whether texts are embedded in passages, or their settings.
-Passages: TypeAlias = bool | Mapping[str, Any]
+type Passages = bool | Mapping[str, Any]
 
 #: The server chooses a model for each.
 _CHOSEN = ("english", "multilingual")

@@ -137,7 +137,7 @@ def metadata_in(row: Mapping[Any, Any]) -> dict[Any, Any]:
 def _parsed(text: str, name: str, warn: Callable[[str], None]) -> dict[str, Any]:
     try:
         return dict(json.loads(text))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         warn(f"field {name} is not unpacked, because it is not JSON; write it with json.dumps")
         return {}
 

@@ -110,6 +110,7 @@ def _hits(row: Json) -> list[SearchResult]:
             row.get("groups") or repeat(None),
             row.get("order_values") or repeat(None),
             map(passages_of, row["passages"]) if "passages" in row else repeat(None),
+            strict=False,
         )
     )
 

@@ -54,7 +54,7 @@ def is_texts(query: Any, dimension: Callable[[], int]) -> bool:
         return False
     try:
         numbers = [float(text) for text in _items(query)]
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return True
     return len(numbers) != dimension()
 

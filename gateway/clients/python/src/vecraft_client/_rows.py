@@ -107,7 +107,9 @@ def _length(data: Any) -> int | None:
 def _joined(rows: Iterator[Any], columns: dict[str, Any]) -> Iterator[Any]:
     """Each row with its value of every column; all must end together."""
     end = object()
-    for row, *cells in zip_longest(rows, *map(_column, columns.values(), columns), fillvalue=end):
+    for row, *cells in zip_longest(
+        rows, *map(_column, columns.values(), columns, strict=False), fillvalue=end
+    ):
         if any(item is end for item in (row, *cells)):
             names = " and ".join(map(_plural, columns))
             raise _values.refused(f"there are fewer or more {names} than rows", "data")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from . import _values
@@ -14,8 +14,6 @@ from ._vectors import named_vector
 from .models import SearchResponse
 from .options import QueryOptions, ReadOptions, boosts_of, fields_of
 from .pages import Analysis
-
-T = TypeVar("T")
 
 _KINDS = frozenset({"text", "nearest", "fuse", "rescore", "boost", "mmr", "recommend", "sorted"})
 _NESTED = frozenset({"query", "from", "nearest", "rescore", "boost", "mmr", "recommend", "sorted"})
@@ -58,7 +56,7 @@ def analyze(collection: str, text: str, field: str | None, language: str | None)
     )
 
 
-def _call(
+def _call[T](
     collection: str, body: Json, parse: Callable[[Answer], T], route: str = "/query"
 ) -> Call[T]:
     # The level is a header, which a session fills in.

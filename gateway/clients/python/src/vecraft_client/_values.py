@@ -15,7 +15,7 @@ from array import array
 from binascii import a2b_base64, b2a_base64
 from collections import deque
 from collections.abc import Callable, Iterable, KeysView, Mapping, Set, ValuesView
-from datetime import date, datetime, time, timezone
+from datetime import UTC, date, datetime, time
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
@@ -59,18 +59,18 @@ def is_missing(value: Any) -> bool:
         return True
     try:
         return bool(value != value)
-    except (TypeError, ValueError, ArithmeticError):
+    except TypeError, ValueError, ArithmeticError:
         return False
 
 
 def rfc3339(value: datetime) -> str:
     """A time as RFC 3339 text. One without a zone is of UTC, as everywhere in Vecraft's data."""
     if value.tzinfo is None:
-        value = value.replace(tzinfo=timezone.utc)
+        value = value.replace(tzinfo=UTC)
     offset = value.utcoffset()
     if offset is not None and offset.total_seconds() % 60:
         # Offsets of local mean time have seconds, which RFC 3339 cannot write.
-        value = value.astimezone(timezone.utc)
+        value = value.astimezone(UTC)
     text = value.isoformat()
     return text[:-6] + "Z" if text.endswith("+00:00") else text
 
@@ -272,7 +272,7 @@ def floats_of(vector: Any, field: str = "vector") -> array[float]:
         return floats_of(values[0], field)
     try:
         floats = array("f", values)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         floats = array("f", [_component(v, f"{field}[{i}]") for i, v in enumerate(values)])
     if not math.isfinite(sum(floats)):
         at = next(i for i, v in enumerate(floats) if not math.isfinite(v))
@@ -302,7 +302,7 @@ def _is_row(value: Any) -> bool:
 def _component(value: Any, field: str) -> float:
     try:
         return float(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise refused(f"{shown(value)} is not a number", field) from None
 
 

@@ -7,7 +7,7 @@ import warnings
 from collections.abc import Callable
 from contextvars import ContextVar
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any
 
 from .errors import VecraftWarning
 
@@ -15,8 +15,6 @@ from .errors import VecraftWarning
 _OWN = ("vecraft_client", "vecraft", "langchain_core")
 
 _held: ContextVar[list[str] | None] = ContextVar("held", default=None)
-
-T = TypeVar("T")
 
 
 def warn(message: str) -> None:
@@ -35,7 +33,7 @@ def warn(message: str) -> None:
     warnings.warn(message, VecraftWarning, stacklevel=level)
 
 
-async def in_thread(function: Callable[..., T], /, *args: Any, **kwargs: Any) -> T:
+async def in_thread[T](function: Callable[..., T], /, *args: Any, **kwargs: Any) -> T:
     """Runs a function on another thread, and gives its warnings at the line that awaits it."""
     # The synchronous client starts without it.
     import asyncio

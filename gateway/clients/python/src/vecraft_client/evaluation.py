@@ -95,7 +95,7 @@ class Evaluation:
             gain = "" if one is self.variants[0] else f"{one.gain:+.3f} +/- {one.margin:.3f}"
             rows.append((_show.line(one.name), f"{one.mean:.3f}", gain, f"{one.median_ms:.2f}"))
         widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-        lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+        lines = ["  ".join(map(str.ljust, row, widths, strict=False)).rstrip() for row in rows]
         if self.unknown_ids:
             kind = "ranked" if self.metric == "overlap" else "relevant"
             lines.append(f"{self.unknown_ids} of the {kind} ids have no record")

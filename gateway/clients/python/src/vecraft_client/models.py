@@ -6,7 +6,7 @@ import math
 from collections import Counter
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from . import _show, _values
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, SupportsToList, Vector
@@ -59,10 +59,9 @@ _ROWS = 20
 _OF_PLAIN_HIT = ["id", "score", "distance", "version", "metadata"]
 _OF_SCORED_HIT = ["id", "score", "distance", "scores", "version", "metadata"]
 
-T = TypeVar("T")
 
-
-class ConsistencyLevel(str, Enum):
+# A StrEnum would print differently in released programs.
+class ConsistencyLevel(str, Enum):  # noqa: UP042
     """How fresh a read must be."""
 
     #: No waiting; the answer says how stale it is.
@@ -105,7 +104,7 @@ def _reported_level(text: str) -> ConsistencyLevel:
     return _LEVELS.get(text) or cast(ConsistencyLevel, _UnknownLevel(text))
 
 
-def _made(kind: type[T], fields: Json) -> T:
+def _made[T](kind: type[T], fields: Json) -> T:
     """A frozen dataclass with these fields, in a third of the time that its constructor takes."""
     made = object.__new__(kind)
     object.__setattr__(made, "__dict__", fields)

@@ -5,11 +5,10 @@ that checks and converts a value; None leaves the field out.
 """
 
 import inspect
-import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from functools import cache
-from typing import Annotated, Any, Literal, TypedDict, TypeVar, get_args, get_type_hints
+from typing import Annotated, Any, Literal, TypedDict, TypeVar, Unpack, get_args, get_type_hints
 
 from ._embedding import Embedding, reranker_of
 from ._types import Filter, Json, Moment
@@ -26,11 +25,6 @@ from ._values import (
     whole,
 )
 from .models import ConsistencyLevel, level_of
-
-if sys.version_info >= (3, 11):
-    from typing import Unpack
-else:
-    from typing_extensions import Unpack
 
 __all__ = [
     "CollectionChanges",

@@ -182,7 +182,7 @@ class Folder:
             try:
                 if not os.path.samestat(identity, os.stat(self._lock_path)):
                     self._gone = True
-            except (FileNotFoundError, NotADirectoryError):
+            except FileNotFoundError, NotADirectoryError:
                 self._gone = True
         return self._gone
 

@@ -85,6 +85,6 @@ def wake(folder: Path, settings: str) -> bool:
             line.settimeout(_CALL_SECONDS)
             line.connect(("127.0.0.1", server["port"]))
             line.sendall(settings.encode())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     return True

@@ -38,7 +38,7 @@ class LockFile:
         """Takes a lock, or changes its kind; False while another process holds it."""
         try:
             self._lock(byte, fcntl.F_RDLCK if shared else fcntl.F_WRLCK)
-        except (BlockingIOError, PermissionError):
+        except BlockingIOError, PermissionError:
             return False
         return True
 

@@ -6,7 +6,7 @@ import json
 import re
 import unicodedata
 from collections.abc import Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import PurePosixPath
 from typing import Any
 
@@ -35,7 +35,7 @@ def described(path: str, modified: float, document: Document) -> dict[str, Any]:
         "title": title[:_TITLE_CHARS_MAX],
         "type": suffix_of(path),
         "folder": "/".join(place.parts[:-1]),
-        "modified": datetime.fromtimestamp(int(modified), timezone.utc).isoformat(),
+        "modified": datetime.fromtimestamp(int(modified), UTC).isoformat(),
         "text_format": "markdown"
         if document.is_markdown
         else "csv"

@@ -17,7 +17,7 @@ def read(content: Content) -> Document:
     reader = getattr(import_module(f"{__name__}.{form.module}"), form.function)
     try:
         document: Document = reader(content)
-    except (ValueError, MemoryError):
+    except ValueError, MemoryError:
         raise
     except RecursionError:
         raise ValueError("its parts are nested too deeply") from None

@@ -29,7 +29,7 @@ def read(content: Content) -> Document:
     warnings: list[str] = []
     try:
         text, warning = decoded(data, named[1] if named else content.encoding)
-    except (LookupError, UnicodeError):
+    except LookupError, UnicodeError:
         text, warning = decoded(data, content.encoding)
     warnings += [warning] if warning else []
 

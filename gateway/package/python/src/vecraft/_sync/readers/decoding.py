@@ -81,7 +81,7 @@ def declared(data: bytes, charset: str, encoding: str | None, warnings: list[str
     """Decodes a part of a file that names its character set, which may be wrong or unknown."""
     try:
         return data.decode(LARGER.get(charset.lower(), charset)).replace("\r\n", "\n")
-    except (LookupError, UnicodeError):
+    except LookupError, UnicodeError:
         text, warning = decoded(data, encoding)
         warnings += [warning] if warning else []
         return text

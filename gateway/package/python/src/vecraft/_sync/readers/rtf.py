@@ -33,7 +33,7 @@ def read(content: Content) -> Document:
     # As escapes, these bytes are read in the file's code page.
     source = re.sub(rb"[\x80-\xff]", lambda byte: rb"\'%02x" % byte[0][0], content.data).decode()
     source = re.sub(r"(\\super(?:\\[a-z]+-?\d*)*\s+)(?=-?\d)", r"\1^", _Seen(source).source)
-    text = rtf_to_text(source, errors="replace")  # type: ignore[no-untyped-call]
+    text = rtf_to_text(source, errors="replace")
     # A character beyond 16 bits comes as two halves.
     text = text.encode("utf-16", "surrogatepass").decode("utf-16", "replace").strip("\0\n ")
     warnings = ["some of its characters are not read"] if "\ufffd" in text else []

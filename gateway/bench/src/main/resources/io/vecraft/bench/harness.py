@@ -11,10 +11,9 @@ import os
 import sys
 import time
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 Figures = dict[str, Any]
-T = TypeVar("T")
 
 K = 10
 
@@ -34,7 +33,7 @@ def progress(line: str) -> None:
     print(line, file=_output, flush=True)
 
 
-def timed(work: Callable[..., T], *arguments: Any) -> tuple[T, float]:
+def timed[T](work: Callable[..., T], *arguments: Any) -> tuple[T, float]:
     """The result of the call, and its seconds on the wall clock."""
     begin = time.perf_counter()
     result = work(*arguments)

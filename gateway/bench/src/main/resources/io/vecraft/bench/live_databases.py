@@ -52,7 +52,7 @@ class ProcessClock:
             try:
                 compiles = "CompilerThre" in (task / "comm").read_text()
                 self.nanos[task.name, compiles] = int((task / "schedstat").read_text().split()[0])
-            except (FileNotFoundError, ProcessLookupError):
+            except FileNotFoundError, ProcessLookupError:
                 continue
         return sum(n for (_, compiles), n in self.nanos.items() if compiles == of_compilers) / 1e9
 

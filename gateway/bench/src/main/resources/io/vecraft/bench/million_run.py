@@ -32,7 +32,7 @@ def prepare(file: str, count: str, seed: str, folder: str) -> Figures:
     """Draws the queries and the vectors, and finds the score of each query's last true hit."""
     try:
         rows = np.load(file, mmap_mode="r")
-    except (ValueError, EOFError):
+    except ValueError, EOFError:
         rows = None
     if not isinstance(rows, np.ndarray):
         sys.exit(f"{file}: is not a file of NumPy (.npy)")
@@ -90,7 +90,9 @@ class Run:
         before = self.system.cpu()
         found = [self.system.nearest(query, effort) for query in self.queries]
         seconds = self.system.cpu() - before
-        recall = sum(map(self.right, self.queries, self.worst, found)) / (K * len(found))
+        recall = sum(map(self.right, self.queries, self.worst, found, strict=False)) / (
+            K * len(found)
+        )
         ms = 1e3 * seconds / len(found)
         progress(f"  effort {effort or 'default'}: {ms:.2f} ms, recall {recall:.4f}")
         return seconds, recall

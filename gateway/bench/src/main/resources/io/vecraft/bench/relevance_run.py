@@ -87,7 +87,7 @@ def texts_of(file: pathlib.Path) -> Iterator[tuple[str, str]]:
         try:
             row = json.loads(line)
             yield str(row["_id"]), f"{row.get('title') or ''} {row['text'] or ''}".strip()
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             sys.exit(f"{file}, line {number}: expected a JSON object with _id and text")
 
 

@@ -62,7 +62,7 @@ public record SyncPython(String program) {
     if (builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT).start().waitFor()
         != 0) {
       throw new IOException(
-          String.join(" ", command) + " failed; sync needs Python 3.10 or newer with venv");
+          String.join(" ", command) + " failed; sync needs Python 3.14 or newer with venv");
     }
   }
 
