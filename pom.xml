@@ -69,7 +69,8 @@
 
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.1</archunit.version>
-    <armeria.version>1.43.1</armeria.version>
+    <!-- With 1.43, a gRPC stream can leak a buffer, and connections with TLS miss the direct path. -->
+    <armeria.version>1.36.0</armeria.version>
     <assertj.version>3.27.7</assertj.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
     <awaitility.version>4.4.1</awaitility.version>
