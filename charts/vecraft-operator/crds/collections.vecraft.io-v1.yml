@@ -892,6 +892,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -920,6 +924,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -931,6 +939,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -960,6 +972,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -990,6 +1006,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -1001,6 +1021,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:

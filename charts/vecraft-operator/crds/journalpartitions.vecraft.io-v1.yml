@@ -532,6 +532,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -560,6 +564,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -571,6 +579,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -600,6 +612,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -630,6 +646,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -641,6 +661,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:

@@ -852,6 +852,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -880,6 +884,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -891,6 +899,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -920,6 +932,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -950,6 +966,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -961,6 +981,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:
@@ -1563,6 +1587,10 @@ spec:
                             description: "Where the further volumes are mounted."
                             items:
                               properties:
+                                bindMountOptions:
+                                  items:
+                                    type: "string"
+                                  type: "array"
                                 mountPath:
                                   type: "string"
                                 mountPropagation:
@@ -1592,6 +1620,10 @@ spec:
                                       type: "integer"
                                       maximum: 2147483647
                                       minimum: -2147483647
+                                    defaultUser:
+                                      type: "integer"
+                                      maximum: 2147483647
+                                      minimum: -2147483647
                                     items:
                                       items:
                                         properties:
@@ -1603,6 +1635,10 @@ spec:
                                             minimum: -2147483647
                                           path:
                                             type: "string"
+                                          user:
+                                            type: "integer"
+                                            maximum: 2147483647
+                                            minimum: -2147483647
                                         type: "object"
                                       type: "array"
                                     name:
@@ -1632,6 +1668,10 @@ spec:
                                   properties:
                                     medium:
                                       type: "string"
+                                    mode:
+                                      type: "integer"
+                                      maximum: 2147483647
+                                      minimum: -2147483647
                                     sizeLimit:
                                       anyOf:
                                       - type: "integer"
@@ -1662,6 +1702,10 @@ spec:
                                       type: "integer"
                                       maximum: 2147483647
                                       minimum: -2147483647
+                                    defaultUser:
+                                      type: "integer"
+                                      maximum: 2147483647
+                                      minimum: -2147483647
                                     items:
                                       items:
                                         properties:
@@ -1673,6 +1717,10 @@ spec:
                                             minimum: -2147483647
                                           path:
                                             type: "string"
+                                          user:
+                                            type: "integer"
+                                            maximum: 2147483647
+                                            minimum: -2147483647
                                         type: "object"
                                       type: "array"
                                     optional:
@@ -2296,6 +2344,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -2324,6 +2376,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -2335,6 +2391,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -2364,6 +2424,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -2394,6 +2458,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -2405,6 +2473,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:
@@ -3034,6 +3106,10 @@ spec:
                             description: "Where the further volumes are mounted."
                             items:
                               properties:
+                                bindMountOptions:
+                                  items:
+                                    type: "string"
+                                  type: "array"
                                 mountPath:
                                   type: "string"
                                 mountPropagation:
@@ -3063,6 +3139,10 @@ spec:
                                       type: "integer"
                                       maximum: 2147483647
                                       minimum: -2147483647
+                                    defaultUser:
+                                      type: "integer"
+                                      maximum: 2147483647
+                                      minimum: -2147483647
                                     items:
                                       items:
                                         properties:
@@ -3074,6 +3154,10 @@ spec:
                                             minimum: -2147483647
                                           path:
                                             type: "string"
+                                          user:
+                                            type: "integer"
+                                            maximum: 2147483647
+                                            minimum: -2147483647
                                         type: "object"
                                       type: "array"
                                     name:
@@ -3103,6 +3187,10 @@ spec:
                                   properties:
                                     medium:
                                       type: "string"
+                                    mode:
+                                      type: "integer"
+                                      maximum: 2147483647
+                                      minimum: -2147483647
                                     sizeLimit:
                                       anyOf:
                                       - type: "integer"
@@ -3133,6 +3221,10 @@ spec:
                                       type: "integer"
                                       maximum: 2147483647
                                       minimum: -2147483647
+                                    defaultUser:
+                                      type: "integer"
+                                      maximum: 2147483647
+                                      minimum: -2147483647
                                     items:
                                       items:
                                         properties:
@@ -3144,6 +3236,10 @@ spec:
                                             minimum: -2147483647
                                           path:
                                             type: "string"
+                                          user:
+                                            type: "integer"
+                                            maximum: 2147483647
+                                            minimum: -2147483647
                                         type: "object"
                                       type: "array"
                                     optional:
@@ -3713,6 +3809,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -3741,6 +3841,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -3752,6 +3856,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -3781,6 +3889,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -3811,6 +3923,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -3822,6 +3938,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:
@@ -4397,6 +4517,10 @@ spec:
                     description: "Where the further volumes are mounted."
                     items:
                       properties:
+                        bindMountOptions:
+                          items:
+                            type: "string"
+                          type: "array"
                         mountPath:
                           type: "string"
                         mountPropagation:
@@ -4425,6 +4549,10 @@ spec:
                               type: "integer"
                               maximum: 2147483647
                               minimum: -2147483647
+                            defaultUser:
+                              type: "integer"
+                              maximum: 2147483647
+                              minimum: -2147483647
                             items:
                               items:
                                 properties:
@@ -4436,6 +4564,10 @@ spec:
                                     minimum: -2147483647
                                   path:
                                     type: "string"
+                                  user:
+                                    type: "integer"
+                                    maximum: 2147483647
+                                    minimum: -2147483647
                                 type: "object"
                               type: "array"
                             name:
@@ -4465,6 +4597,10 @@ spec:
                           properties:
                             medium:
                               type: "string"
+                            mode:
+                              type: "integer"
+                              maximum: 2147483647
+                              minimum: -2147483647
                             sizeLimit:
                               anyOf:
                               - type: "integer"
@@ -4495,6 +4631,10 @@ spec:
                               type: "integer"
                               maximum: 2147483647
                               minimum: -2147483647
+                            defaultUser:
+                              type: "integer"
+                              maximum: 2147483647
+                              minimum: -2147483647
                             items:
                               items:
                                 properties:
@@ -4506,6 +4646,10 @@ spec:
                                     minimum: -2147483647
                                   path:
                                     type: "string"
+                                  user:
+                                    type: "integer"
+                                    maximum: 2147483647
+                                    minimum: -2147483647
                                 type: "object"
                               type: "array"
                             optional:
@@ -5000,6 +5144,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -5028,6 +5176,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -5039,6 +5191,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -5068,6 +5224,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -5098,6 +5258,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -5109,6 +5273,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:
@@ -5683,6 +5851,10 @@ spec:
                         description: "Where the further volumes are mounted."
                         items:
                           properties:
+                            bindMountOptions:
+                              items:
+                                type: "string"
+                              type: "array"
                             mountPath:
                               type: "string"
                             mountPropagation:
@@ -5711,6 +5883,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -5722,6 +5898,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 name:
@@ -5751,6 +5931,10 @@ spec:
                               properties:
                                 medium:
                                   type: "string"
+                                mode:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 sizeLimit:
                                   anyOf:
                                   - type: "integer"
@@ -5781,6 +5965,10 @@ spec:
                                   type: "integer"
                                   maximum: 2147483647
                                   minimum: -2147483647
+                                defaultUser:
+                                  type: "integer"
+                                  maximum: 2147483647
+                                  minimum: -2147483647
                                 items:
                                   items:
                                     properties:
@@ -5792,6 +5980,10 @@ spec:
                                         minimum: -2147483647
                                       path:
                                         type: "string"
+                                      user:
+                                        type: "integer"
+                                        maximum: 2147483647
+                                        minimum: -2147483647
                                     type: "object"
                                   type: "array"
                                 optional:
