@@ -58,6 +58,7 @@ SOURCES = {
     "e2e/src/test/cluster/OtherTest.java": CLUSTER,
     "target/bin/initdb": "",
     "target/bin/docker": "#!/bin/sh\n",
+    "target/bin/qemu-aarch64": "",
 }
 
 
