@@ -1,6 +1,6 @@
 package io.vecraft.langchain4j;
 
-import static dev.langchain4j.internal.ValidationUtils.ensureNotEmpty;
+import static dev.langchain4j.internal.Utils.isNullOrEmpty;
 import static dev.langchain4j.internal.ValidationUtils.ensureNotNull;
 
 import dev.langchain4j.data.embedding.Embedding;
@@ -176,7 +176,9 @@ public final class VecraftEmbeddingStore implements EmbeddingStore<TextSegment> 
 
   @Override
   public void removeAll(Collection<String> ids) {
-    client.deleteMany(collection, new LinkedHashSet<>(ensureNotEmpty(ids, "ids")));
+    if (!isNullOrEmpty(ids)) {
+      client.deleteMany(collection, new LinkedHashSet<>(ids));
+    }
   }
 
   /** Removes what matches now. A record that another call writes meanwhile stays. */
