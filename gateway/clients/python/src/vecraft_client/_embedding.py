@@ -8,9 +8,9 @@ from typing import Any
 
 #: ``"english"``, ``"multilingual"``, a local model by its name or folder, ``"hashing"``, or the
 #: settings of a provider.
-type Embedding = str | os.PathLike[str] | Mapping[str, Any]
+Embedding = str | os.PathLike[str] | Mapping[str, Any]
 #: Whether texts are embedded in passages, or their settings.
-type Passages = bool | Mapping[str, Any]
+Passages = bool | Mapping[str, Any]
 
 #: The server chooses a model for each.
 _CHOSEN = ("english", "multilingual")
