@@ -22,6 +22,8 @@ import java_client
 
 # Begins a line for what a caller has to give: it may go, but must not come to something that is on the list already.
 REQUIRED = "required: "
+# These signatures are inherited from Python's own classes, and each version of Python describes them differently.
+INHERITED = re.compile(r"python \S*(ConsistencyLevel(\(|\.format(_map)? needs)|\.(add_note|with_traceback) needs)")
 
 
 def rest(document: dict[str, Any]) -> Iterator[str]:
@@ -234,4 +236,4 @@ def broken(before: list[str], now: list[str]) -> list[str]:
         # What was a list may now be an object too; only that form has the fields.
         and place + "[]" not in had
     ]
-    return missing + demanded
+    return [line for line in missing + demanded if not INHERITED.search(line)]
