@@ -76,7 +76,8 @@ FROM_OUTSIDE = (
     LINT,
     Suite("error-prone", Tier.CI),
     Suite("launcher", Tier.CI, in_memory=True),
-    Suite("console", Tier.CI, (Need.CHROMIUM, Need.NPM), in_memory=True),
+    # Chromium aborts its requests when a cluster adds or removes a network interface.
+    Suite("console", Tier.CI, (Need.CHROMIUM, Need.NPM), Lane.CLUSTER, in_memory=True),
     Suite("follow", Tier.CI, (Need.POSTGRES, Need.PGBOUNCER), in_memory=True),
     Suite("typescript", Tier.CI, (Need.NPM,), in_memory=True),
     Suite("examples", Tier.CI, (Need.CURL,), in_memory=True),
