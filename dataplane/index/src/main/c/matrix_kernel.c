@@ -37,9 +37,13 @@ struct matrix_loops {
 #define LANES 8
 #define TILE_REGISTERS 2
 #define TILE_ROWS 4
-#define PRODUCTS(s, a, b)                                                          \
-  ((s) + (INTS)_mm256_madd_epi16(_mm256_maddubs_epi16((__m256i)(a), (__m256i)(b)), \
-                                 _mm256_set1_epi16(1)))
+/* Four products of 127 and 63 still fit 16 bits, so two words share one widening. */
+#define WORDS 2
+#define PRODUCTS(s, a, b)                                                           \
+  ((s) + (INTS)_mm256_madd_epi16(                                                   \
+             _mm256_add_epi16(_mm256_maddubs_epi16((__m256i)a[0], (__m256i)b[0]),   \
+                              _mm256_maddubs_epi16((__m256i)a[1], (__m256i)b[1])),  \
+             _mm256_set1_epi16(1)))
 #define LEAST(a, b) (INTS) _mm256_min_epi32((__m256i)(a), (__m256i)(b))
 #define MOST(a, b) (INTS) _mm256_max_epi32((__m256i)(a), (__m256i)(b))
 #include "matrix_tile.h"
@@ -52,7 +56,8 @@ struct matrix_loops {
 #define LANES 8
 #define TILE_REGISTERS 2
 #define TILE_ROWS 6
-#define PRODUCTS(s, a, b) (INTS) _mm256_dpbusd_avx_epi32((__m256i)(s), (__m256i)(a), (__m256i)(b))
+#define WORDS 1
+#define PRODUCTS(s, a, b) (INTS) _mm256_dpbusd_avx_epi32((__m256i)(s), (__m256i)a[0], (__m256i)b[0])
 #define LEAST(a, b) (INTS) _mm256_min_epi32((__m256i)(a), (__m256i)(b))
 #define MOST(a, b) (INTS) _mm256_max_epi32((__m256i)(a), (__m256i)(b))
 #include "matrix_tile.h"
@@ -65,7 +70,8 @@ struct matrix_loops {
 #define LANES 16
 #define TILE_REGISTERS 4
 #define TILE_ROWS 6
-#define PRODUCTS(s, a, b) (INTS) _mm512_dpbusd_epi32((__m512i)(s), (__m512i)(a), (__m512i)(b))
+#define WORDS 1
+#define PRODUCTS(s, a, b) (INTS) _mm512_dpbusd_epi32((__m512i)(s), (__m512i)a[0], (__m512i)b[0])
 #define LEAST(a, b) (INTS) _mm512_min_epi32((__m512i)(a), (__m512i)(b))
 #define MOST(a, b) (INTS) _mm512_max_epi32((__m512i)(a), (__m512i)(b))
 #include "matrix_tile.h"
@@ -109,7 +115,8 @@ static struct matrix_loops loops_of(int set) {
 #define LANES 4
 #define TILE_REGISTERS 4
 #define TILE_ROWS 6
-#define PRODUCTS(s, a, b) (INTS) vdotq_s32((int32x4_t)(s), (int8x16_t)(a), (int8x16_t)(b))
+#define WORDS 1
+#define PRODUCTS(s, a, b) (INTS) vdotq_s32((int32x4_t)(s), (int8x16_t)a[0], (int8x16_t)b[0])
 #define LEAST(a, b) (INTS) vminq_s32((int32x4_t)(a), (int32x4_t)(b))
 #define MOST(a, b) (INTS) vmaxq_s32((int32x4_t)(a), (int32x4_t)(b))
 #include "matrix_tile.h"

@@ -6,7 +6,9 @@
  *   LANES               the integers in a register
  *   TILE_REGISTERS      the registers of packed rows that a tile multiplies
  *   TILE_ROWS           the other rows that it multiplies them with
- *   PRODUCTS(s, a, b)   s plus the sums of four products of bytes; those of a are not negative
+ *   WORDS               the words of four codes that one step takes from each row
+ *   PRODUCTS(s, a, b)   s plus the sums of the products of the bytes in a lane, of two arrays of
+ *                       WORDS registers; the bytes of a are not negative
  *   LEAST, MOST(a, b)   the smaller and the larger integer of each lane
  */
 #define INTS NAMED(ints)
@@ -28,12 +30,15 @@ TARGET ALWAYS_INLINE void NAMED(tile)(const struct block *block, int first, int 
       sums[r][v] = zero - CODE_OFFSET * trailer_of(rows[r], length)->sum;
     }
   }
-  for (long word = 0; word < length / 4; word++) {
-    const INTS *packed = (const INTS *)(block->codes[word] + first);
+  for (long word = 0; word < length / 4; word += WORDS) {
     UNROLLED for (int r = 0; r < TILE_ROWS; r++) {
-      INTS four = zero + ((const four_codes *)rows[r])[word];
       UNROLLED for (int v = 0; v < TILE_REGISTERS; v++) {
-        sums[r][v] = PRODUCTS(sums[r][v], packed[v], four);
+        INTS packed[WORDS], four[WORDS];
+        UNROLLED for (int w = 0; w < WORDS; w++) {
+          packed[w] = ((const INTS *)(block->codes[word + w] + first))[v];
+          four[w] = zero + ((const four_codes *)rows[r])[word + w];
+        }
+        sums[r][v] = PRODUCTS(sums[r][v], packed, four);
       }
     }
   }
@@ -96,6 +101,7 @@ TARGET static void NAMED(keep)(int k, int packed, float (*distances)[BLOCK], int
 #undef LANES
 #undef TILE_REGISTERS
 #undef TILE_ROWS
+#undef WORDS
 #undef PRODUCTS
 #undef LEAST
 #undef MOST
