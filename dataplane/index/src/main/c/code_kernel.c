@@ -5,7 +5,10 @@
 #include "lanes.h"
 
 /* As in CodeKernel: so many products have a sum that fits 32 bits. */
-enum { CODE_PIECE = 512, CODE_ROWS_AHEAD = 3 };
+enum { CODE_PIECE = 512 };
+
+/* Memory is kept busy by a number of bytes in flight, so short rows are prefetched further ahead. */
+enum { CODE_BYTES_AHEAD = 2048, CODE_ROWS_AHEAD_MIN = 3 };
 
 /* As CodeKernel.round. */
 SIMD float vecraft_round(const float *restrict numbers, int length, int16_t *restrict into) {
@@ -94,13 +97,15 @@ SIMD float vecraft_code_product(const int16_t *query, int length, const int8_t *
 /* The products with rows[from] to rows[to - 1]. */
 SIMD void vecraft_code_products(const int16_t *query, int length, const int8_t *const *rows,
                                 int from, int to, float *into) {
-  for (int i = from; i < to && i < from + CODE_ROWS_AHEAD; i++) {
+  const int by_bytes = CODE_BYTES_AHEAD / (length + 16);
+  const int ahead = by_bytes > CODE_ROWS_AHEAD_MIN ? by_bytes : CODE_ROWS_AHEAD_MIN;
+  for (int i = from; i < to && i < from + ahead; i++) {
     for (int at = 0; at < length + 64; at += 64) {
       __builtin_prefetch(rows[i] + (at < length ? at : length));
     }
   }
   for (int i = from; i < to; i++) {
-    int next = i + CODE_ROWS_AHEAD < to ? i + CODE_ROWS_AHEAD : i;
+    int next = i + ahead < to ? i + ahead : i;
     into[i] = code_product(query, length, rows[i], rows[next]);
   }
 }
