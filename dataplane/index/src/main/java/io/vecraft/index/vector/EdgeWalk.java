@@ -273,7 +273,7 @@ final class EdgeWalk {
   private void offerNeighbours(int node, float score) {
     long row = codes.row(node);
     if (!EdgeCodes.isComplete(row)) {
-      offerLinks(node);
+      offerLinks(node, 0);
       return;
     }
     for (int block = 0; block < codes.blocks(); block++) {
@@ -281,14 +281,18 @@ final class EdgeWalk {
       query.kernel.offer(codes.block(row, block), slots, scratch.marks(), beam);
     }
     EdgeCodes.acquireNeighbours();
+    int firstUncoded = scratch.access.firstUncodedLink();
+    if (firstUncoded != GraphAccess.ALL_CODED) {
+      offerLinks(node, firstUncoded);
+    }
   }
 
-  /** Offers the links of a node without codes, with their scores. */
-  private void offerLinks(int node) {
+  /** Offers the links of a node from an ordinal on, which lack codes, with their scores. */
+  private void offerLinks(int node, int first) {
     int count = graph.links(0, node, scratch.links);
     for (int i = 0; i < count; i++) {
       int link = scratch.links[i];
-      if (!scratch.seen(link)) {
+      if (link >= first && !scratch.seen(link)) {
         scratch.visited++;
         beam.offer(scratch.scorer.score(link), link);
       }

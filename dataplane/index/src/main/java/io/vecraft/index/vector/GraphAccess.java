@@ -18,6 +18,8 @@ final class GraphAccess implements AutoCloseable {
   /** A search with codes begins at the best node above this level. */
   private static final int FIRST_LEVEL = 1;
 
+  static final int ALL_CODED = Integer.MAX_VALUE;
+
   private final VectorIndexConfig config;
   private final Graph graph;
   private final FloatEncoding exact;
@@ -243,7 +245,7 @@ final class GraphAccess implements AutoCloseable {
   }
 
   /**
-   * Collects in the pool what is nearest to the query, by codes once all nodes have them.
+   * Collects in the pool what is nearest to the query, by codes once most nodes have them.
    *
    * @return whether it came to its end
    */
@@ -284,8 +286,20 @@ final class GraphAccess implements AutoCloseable {
         : scratch.reachWalk.nearest(null, start, size, k, filter, limit);
   }
 
+  /** After a start, the stored codes serve at once if most nodes have some. */
   private boolean isCoded(Scratch scratch) {
-    return scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE;
+    return scratch.edges.isPresent()
+        && firstUncodedLink() > uncoded / 2
+        && graph.entry() != Graph.NO_NODE;
+  }
+
+  /**
+   * The first node whose code a complete row may lack although it links to it, or {@link
+   * #ALL_CODED}. The rows of a checkpoint have no codes of later nodes until {@link #encodeNext}
+   * has added them.
+   */
+  int firstUncodedLink() {
+    return withoutCodes.get() == 0 ? ALL_CODED : codes.orElseThrow().opened();
   }
 
   /** False if it gave up, or a walk without codes has to do it. */

@@ -231,17 +231,21 @@ final class ReachWalk {
 
   private void expandLoading(EdgeQuery query) {
     long row = query.codes.row(loading);
+    int firstUncoded = 0;
     if (EdgeCodes.isComplete(row)) {
       for (int block = 0; block < query.codes.blocks(); block++) {
         int slots = query.estimate(row, block, loadingScore, reach);
         frontier.addUnseen(query.codes.block(row, block), slots, query.estimates, scratch.marks());
       }
       EdgeCodes.acquireNeighbours();
-      return;
+      firstUncoded = scratch.access.firstUncodedLink();
     }
-    int count = graph.links(0, loading, scratch.links);
+    int count = firstUncoded == GraphAccess.ALL_CODED ? 0 : graph.links(0, loading, scratch.links);
     for (int i = 0; i < count; i++) {
-      offer(scratch.links[i], LevelWalk.score(scratch, scratch.links[i]));
+      int link = scratch.links[i];
+      if (link >= firstUncoded && !scratch.seen(link)) {
+        frontier.add(LevelWalk.score(scratch, link), link);
+      }
     }
   }
 

@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checkpoints of an index with the fast layout. */
 class StoredEdgeCodesTest {
@@ -166,6 +169,45 @@ class StoredEdgeCodesTest {
       finish(index);
       Path copy = Files.createDirectory(directory.resolve("copy"));
       assertLinksHaveCodes(new IndexFiles(copy, index.checkpoint(copy, 1, index.size())));
+    }
+  }
+
+  /**
+   * Codes save comparisons only among long vectors that vary in few directions, as embeddings do.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {VectorIndex.EF_AUTO, 40})
+  void aStartSearchesByTheStoredCodesAndFindsLaterNodes(int ef) throws IOException {
+    var config = VectorIndexTest.config(96, Metric.L2, Quantization.NONE).with(Layout.FAST);
+    float[][] axes = TestVectors.gaussian(TestVectors.random("axes"), 96, 16);
+    float[][] wide = new float[COUNT][96];
+    float[][] latent = TestVectors.gaussian(TestVectors.random("later"), COUNT, 16);
+    for (int i = 0; i < COUNT; i++) {
+      for (int d = 0; d < 96; d++) {
+        wide[i][d] = Kernels.dot(axes[d], latent[i]);
+      }
+    }
+    int coded = 1_350;
+    List<StoredFile> files;
+    try (VectorIndex index = VectorIndex.create(config)) {
+      Arrays.stream(wide, 0, coded).forEach(index::add);
+      checkpoint(index);
+      Arrays.stream(wide, coded, COUNT).forEach(index::add);
+      files = checkpoint(index);
+    }
+    try (VectorIndex index = VectorIndex.open(config, directory, files)) {
+      IntToLongFunction visitedToFind =
+          later -> {
+            SearchResult hits = index.search(wide[later], 10, ef, OrdinalFilter.ALL);
+            assertThat(hits.ordinals()[0]).isEqualTo(later);
+            return hits.visited();
+          };
+      assertThat(index.unencoded()).isPositive();
+      long atOnce = IntStream.range(coded, COUNT).mapToLong(visitedToFind).sum();
+      finish(index);
+      index.layout(Layout.COMPACT);
+      long withoutCodes = IntStream.range(coded, COUNT).mapToLong(visitedToFind).sum();
+      assertThat(atOnce).isLessThan(withoutCodes);
     }
   }
 
