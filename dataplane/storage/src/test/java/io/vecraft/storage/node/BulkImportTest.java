@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.vecraft.common.Deadline;
 import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -224,6 +225,25 @@ class BulkImportTest {
       await().atMost(Duration.ofMinutes(1)).until(() -> child.stats().vectorsNotIndexed() == 0);
       assertThat(child.stats().vectorsIndexed()).isEqualTo(child.stats().records());
       assertThat(records.recall(child, 50)).isGreaterThan(0.99);
+    }
+  }
+
+  @Test
+  void anImportThatOutgrowsASplitWaitsWhileTheSplitAdvances() {
+    CollectionState collection = imported("docs");
+    turn(replica(collection));
+    journal.beginSplit(collection, 0, 2);
+    records.write(collection, COUNT, 2 * COUNT);
+    var parent = (ShardReplica) node.reader(new ShardId(collection.getId(), 0)).orElseThrow();
+    parent.awaitFrontier(journal.barrier(), Deadline.afterMillis(60_000));
+    assertThat(parent.isGraphOverloaded()).as("before the split has copied a row").isFalse();
+    try {
+      importGoesOn = new CompletableFuture<>();
+      node.begin();
+      await().atMost(Duration.ofMinutes(1)).until(parent::isGraphOverloaded);
+      assertThat(parent.isLate()).isFalse();
+    } finally {
+      importGoesOn.complete(null);
     }
   }
 

@@ -11,11 +11,16 @@ import java.util.stream.Stream;
 
 /** The terms of a bulk build for a replica, which gets a stream of writes. */
 final class ReplicaTerms extends NodeTerms {
+  /** An import may add one of so many parts to a shard before it waits for the shard's split. */
+  private static final int SPLIT_GROWTH_PARTS = 8;
+
+  private final long splitGrowthMin;
   private final ShardReplica replica;
   private final ReplicaRegistry registry;
 
   ReplicaTerms(StorageConfig config, ShardReplica replica, ReplicaRegistry registry) {
     super(config.unlinkedMax(), config.resources(), registry.bulkTurns());
+    this.splitGrowthMin = config.unlinkedOverload();
     this.replica = replica;
     this.registry = registry;
   }
@@ -45,6 +50,22 @@ final class ReplicaTerms extends NodeTerms {
   public boolean isSplitAdvancing() {
     return registry.bulkTurns().isSplitCopying()
         || here(ShardSplits::isBuilding).anyMatch(ShardReplica::isLate);
+  }
+
+  /**
+   * Whether an import is to wait while this node splits the replica. Parent and children both apply
+   * and store what it adds meanwhile, and it would take the cores that the split needs to end.
+   */
+  boolean outgrowsSplit() {
+    long begun = registry.splitBegun(replica.shard());
+    return begun != 0
+        && isSplitAdvancing()
+        && replica.measure(state -> hasGrownMuch(state, begun)).orElse(false);
+  }
+
+  private boolean hasGrownMuch(ShardState state, long since) {
+    int before = state.rows().firstAbove(since);
+    return state.size() - before > Math.max(splitGrowthMin, before / SPLIT_GROWTH_PARTS);
   }
 
   /** The node's replicas of some shards of this collection, if that has ever been split. */

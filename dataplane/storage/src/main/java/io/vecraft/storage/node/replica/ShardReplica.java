@@ -54,7 +54,7 @@ public final class ShardReplica extends ReplicaReads {
   private final Optional<ShardPart> part;
   private final SafePoint safePoint;
   private final IndexingFailures indexingFailures;
-  private final BulkTerms bulkTerms;
+  private final ReplicaTerms bulkTerms;
   private final CheckpointFiles files;
   private final ReplicaRegistry registry;
   private final Consumer<ReplicaEvent> supervisor;
@@ -412,7 +412,7 @@ public final class ShardReplica extends ReplicaReads {
   @Override
   public boolean isGraphOverloaded() {
     // Without the pace of the graph, an import would outrun the replay, and with it strong reads.
-    if (lagMillis() > LATE_MILLIS / 2 && isGraphPostponed()) {
+    if ((lagMillis() > LATE_MILLIS / 2 || bulkTerms.outgrowsSplit()) && isGraphPostponed()) {
       return true;
     }
     return measure(state ->
