@@ -41,9 +41,18 @@ final class ReplicaTerms extends NodeTerms {
   /** A retired parent counts too, because it keeps its memory for some seconds. */
   @Override
   public boolean isDuringSplit() {
-    return here(shard -> shard.getChildrenCount() > 0 || ShardSplits.isBuilding(shard))
-        .findAny()
+    return here(ReplicaTerms::takesPartInSplit).findAny().isPresent();
+  }
+
+  @Override
+  public boolean isParentOrUnfinishedChild() {
+    return ReplicaRegistry.placement(registry.catalog(), replica.shard())
+        .filter(ReplicaTerms::takesPartInSplit)
         .isPresent();
+  }
+
+  private static boolean takesPartInSplit(ShardPlacement shard) {
+    return shard.getChildrenCount() > 0 || ShardSplits.isBuilding(shard);
   }
 
   @Override

@@ -21,6 +21,11 @@ public interface BulkTerms {
     return false;
   }
 
+  /** Whether the graph's own shard takes part in that split, and not just another one. */
+  default boolean isParentOrUnfinishedChild() {
+    return false;
+  }
+
   /** Whether that split is copying rows, or its children are catching up with the journal. */
   default boolean isSplitAdvancing() {
     return false;

@@ -99,7 +99,11 @@ public final class GraphLinker {
     if (awaitsSplit) {
       postponement.awaitSplit(now);
     }
-    boolean isSearched = index.isSearched() && !awaitsSplit;
+    boolean ignoresSearches = awaitsSplit && terms.isParentOrUnfinishedChild();
+    if (ignoresSearches) {
+      postponement.forgiveScans(now);
+    }
+    boolean isSearched = index.isSearched() && !ignoresSearches;
     boolean postpones = postponement.decide(couldWait, isSearched, isDuringSplit, now);
     if (postpones && isBuilding() && !isDeferring) {
       // The stream had only stalled, and its further vectors would need the whole build again.

@@ -25,7 +25,7 @@ final class Postponement {
   private static final long PAUSE_NANOS_PER_VECTOR = 2_000;
   private static final long PAUSE_NANOS_MAX = 10 * SECOND;
 
-  /** With the longest pause, this is less than the minute that an import waits for progress. */
+  /** A split that has not advanced for so long no longer delays a build. */
   private static final long SPLIT_NANOS = 45 * SECOND;
 
   /** Scans may take one of so many parts of the time, and a second more, as a few probes do. */
@@ -78,9 +78,13 @@ final class Postponement {
     return isOn;
   }
 
-  /** Lets a split count as a stream that no scan ends, because it is faster than a build. */
+  /** Lets a split count as a stream, because the next split may replace this graph. */
   synchronized void awaitSplit(long now) {
     streamsUntil = now - streamsUntil > 0 ? now : streamsUntil;
+  }
+
+  /** Lets the scans so far not end the postponing, because a split ends sooner than a build. */
+  synchronized void forgiveScans(long now) {
     bannedUntil = now;
     scansPaidAt = now;
   }

@@ -49,6 +49,18 @@ class PostponementTest {
   }
 
   @Test
+  void scansEndTheWaitForASplitUnlessTheyAreForgiven() {
+    assertThat(stream(FAST, 100, false)).isTrue();
+    isDuringSplit = true;
+    scan(2_000);
+    scan(2_000);
+    postponement.awaitSplit(now);
+    assertThat(stream(0, 1, false)).isFalse();
+    postponement.forgiveScans(now);
+    assertThat(stream(0, 1, false)).isTrue();
+  }
+
+  @Test
   void aTrickleAfterAStreamLetsTheBuildBegin() {
     assertThat(stream(FAST, 100, false)).isTrue();
     assertThat(stream(10, 10, false)).isFalse();
