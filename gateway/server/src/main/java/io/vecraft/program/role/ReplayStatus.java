@@ -23,6 +23,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It then warms up, as long as other nodes serve all its shards. Its replicas are not current
  * meanwhile, so reads prefer those nodes. If one shard needs it earlier, the replicas of the others
- * are held back until the indexes are read. Safe for concurrent use.
+ * are held back until the indexes are read. A replica whose graph lacks many vectors, as after a
+ * crash during an import, is cold too while another node has a whole one. Safe for concurrent use.
  */
 final class ReplayStatus implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayStatus.class);
@@ -44,16 +47,15 @@ final class ReplayStatus implements AutoCloseable {
   private static final long HEARING_MS = 1_000;
 
   private final StorageNode storage;
-  private final Runnable preload;
+  private final StorageWarming.Plan plan;
   private final StampClock clock;
-  private final Duration warmUp;
   private final Supplier<List<StorageNodeView>> others;
   private final boolean skipsDamaged;
   private final Deadline othersHeard = Deadline.afterMillis(HEARING_MS);
   private final BackgroundLoop loop;
   private volatile Optional<StorageWarming> warming = Optional.empty();
 
-  /** The shards whose indexes are not read yet and that other nodes serve; of the loop. */
+  /** The shards that are not warm yet and that other nodes serve; of the loop. */
   private final Set<ShardId> cold = new HashSet<>();
 
   private boolean mayWarm; // of the loop
@@ -62,17 +64,15 @@ final class ReplayStatus implements AutoCloseable {
 
   private ReplayStatus(
       StorageNode storage,
-      Runnable preload,
+      StorageWarming.Plan plan,
       StampClock clock,
-      Duration warmUp,
       Supplier<List<StorageNodeView>> others,
       boolean skipsDamaged) {
     this.skipsDamaged = skipsDamaged;
-    this.warmUp = warmUp;
     this.others = others;
-    this.mayWarm = warmUp.isPositive();
+    this.mayWarm = plan.searches().isPositive();
     this.storage = storage;
-    this.preload = preload;
+    this.plan = plan;
     this.clock = clock;
     if (mayWarm) {
       storage.readers().forEach(replica -> cold.add(replica.shard()));
@@ -81,18 +81,16 @@ final class ReplayStatus implements AutoCloseable {
   }
 
   /**
-   * @param preload reads the indexes of the node
    * @param skipsDamaged whether a damaged replica need not catch up, since other roles are waiting
    */
   static ReplayStatus start(
       StorageNode storage,
-      Runnable preload,
+      StorageWarming.Plan plan,
       StampClock clock,
-      Duration warmUp,
       Supplier<List<StorageNodeView>> others,
       boolean skipsDamaged) {
     storage.catchUpTo(Long.MAX_VALUE);
-    var status = new ReplayStatus(storage, preload, clock, warmUp, others, skipsDamaged);
+    var status = new ReplayStatus(storage, plan, clock, others, skipsDamaged);
     status.loop.wake();
     status.loop.start();
     return status;
@@ -109,13 +107,16 @@ final class ReplayStatus implements AutoCloseable {
     }
     if (goal != 0) {
       Optional<String> behind = behind(goal);
-      boolean isNeeded = releaseNeeded();
-      mayWarm = mayWarm && !isNeeded && warming.filter(StorageWarming::isOver).isEmpty();
-      if (warmUp.isPositive() && warming.isEmpty() && (behind.isEmpty() || !mayWarm)) {
-        warming = Optional.of(new StorageWarming(storage, preload, warmUp));
+      List<StorageNodeView> nodes = mayWarm || !cold.isEmpty() ? others.get() : List.of();
+      boolean isNeeded = releaseNeeded(nodes);
+      Set<ShardId> linking = isOverdue() ? Set.of() : linking(storage.readers(), nodes);
+      boolean isWarm = linking.isEmpty() && warming.filter(StorageWarming::isOver).isPresent();
+      mayWarm = mayWarm && !isNeeded && !isWarm;
+      if (plan.searches().isPositive() && warming.isEmpty() && (behind.isEmpty() || !mayWarm)) {
+        warming = Optional.of(new StorageWarming(storage, plan));
       }
       if (!mayWarm) {
-        serve();
+        serve(linking);
       }
       problem = mayWarm && behind.isEmpty() ? Optional.of("the node is warming up") : behind;
     }
@@ -126,29 +127,44 @@ final class ReplayStatus implements AutoCloseable {
   }
 
   /** Ceases to hold back shards without a current replica elsewhere; false if there are none. */
-  private boolean releaseNeeded() {
-    if (!mayWarm && cold.isEmpty()) {
-      return false;
-    }
-    List<StorageNodeView> nodes = others.get();
+  private boolean releaseNeeded(List<StorageNodeView> nodes) {
     List<ShardId> needed =
         storage.readers().stream()
             .map(ShardReader::shard)
-            .filter(shard ->
-                othersHeard.passed()
-                    && nodes.stream()
-                        .flatMap(node -> node.reader(shard).stream())
-                        .noneMatch(ShardReader::isCurrent))
+            .filter(shard -> othersHeard.passed() && current(nodes, shard).findAny().isEmpty())
             .toList();
     needed.forEach(cold::remove);
     return !needed.isEmpty();
   }
 
+  private static Stream<ShardReader> current(List<StorageNodeView> nodes, ShardId shard) {
+    return nodes.stream()
+        .flatMap(node -> node.reader(shard).stream())
+        .filter(ShardReader::isCurrent);
+  }
+
+  /** The shards whose searches would scan here, but not on another node. */
+  static Set<ShardId> linking(List<ShardReader> here, List<StorageNodeView> nodes) {
+    return here.stream()
+        .filter(ReplayStatus::lacksGraph)
+        .map(ShardReader::shard)
+        .filter(shard -> current(nodes, shard).anyMatch(other -> !lacksGraph(other)))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean lacksGraph(ShardReader replica) {
+    return replica.isGraphOverloaded() || replica.isGraphPostponed();
+  }
+
+  private boolean isOverdue() {
+    return warming.filter(StorageWarming::isOverdue).isPresent();
+  }
+
   /** Ends the warm-up searches, and lets replicas be current unless they are still cold. */
-  private void serve() throws InterruptedException {
+  private void serve(Set<ShardId> linking) throws InterruptedException {
     warming.ifPresent(StorageWarming::stop);
-    if (warming.isEmpty() || warming.get().hasReadIndexes(LOOK_EVERY)) {
-      cold.clear();
+    if (warming.isEmpty() || isOverdue() || warming.get().hasReadIndexes(LOOK_EVERY)) {
+      cold.retainAll(linking);
     }
     storage.holdBack(cold);
     storage.catchUpTo(goal);

@@ -144,9 +144,8 @@ public final class StorageRole {
         node.add(
             ReplayStatus.start(
                 storage,
-                storage::verifyIndexes,
+                new StorageWarming.Plan(storage::verifyIndexes, settings.warmUp()),
                 clock,
-                settings.warmUp(),
                 nodes::others,
                 node.roles().areSeveral()));
     nodes.add(storage);

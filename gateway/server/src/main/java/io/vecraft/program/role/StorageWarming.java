@@ -39,29 +39,46 @@ final class StorageWarming implements AutoCloseable {
 
   private static final int LIMIT = 10;
 
-  /** A slow disk must not hold up a rolling update for longer. The reading then goes on. */
-  private static final Duration READING_MAX = Duration.ofMinutes(5);
+  /**
+   * How a node warms up.
+   *
+   * @param preload reads the indexes of the node
+   * @param searches the time for searches; zero switches all warming off
+   * @param longest the time after which the node serves, however cold it is
+   */
+  record Plan(Runnable preload, Duration searches, Duration longest) {
+    /** A slow disk or a large backlog must not hold up a rolling update for longer. */
+    Plan(Runnable preload, Duration searches) {
+      this(preload, searches, Duration.ofMinutes(5));
+    }
+  }
 
   private final StorageNode node;
   private final Deadline end;
-  private final Deadline readingEnd = Deadline.afterMillis(READING_MAX.toMillis());
+  private final Deadline latestEnd;
   private final Random random = new Random(1);
   private final Thread verifier;
   private final Thread searcher;
   private volatile boolean stopped;
   private volatile int searches;
 
-  /** Starts the searches, and in parallel {@code preload}, which reads the indexes. */
-  StorageWarming(StorageNode node, Runnable preload, Duration budget) {
+  /** Starts the searches, and in parallel the reading of the indexes. */
+  StorageWarming(StorageNode node, Plan plan) {
     this.node = node;
-    this.end = Deadline.afterMillis(budget.toMillis());
-    this.verifier = Threads.startOnPlatform("verifying", preload);
+    this.end = Deadline.afterMillis(plan.searches().toMillis());
+    this.latestEnd = Deadline.afterMillis(plan.longest().toMillis());
+    this.verifier = Threads.startOnPlatform("verifying", plan.preload());
     this.searcher = Threads.startOnPlatform("warming", this::run);
   }
 
   /** Whether the indexes are read, and the searches have ended or have used their time. */
   boolean isOver() {
-    return (!verifier.isAlive() || readingEnd.passed()) && (end.passed() || !searcher.isAlive());
+    return (!verifier.isAlive() || isOverdue()) && (end.passed() || !searcher.isAlive());
+  }
+
+  /** Whether the node has to serve although it may be cold. The reading continues. */
+  boolean isOverdue() {
+    return latestEnd.passed();
   }
 
   /** Whether the indexes are read, or are within that time. */

@@ -7,6 +7,7 @@ import com.google.common.reflect.Reflection;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.clock.StampClock;
+import io.vecraft.program.role.StorageWarming.Plan;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.storage.node.StorageNode;
@@ -65,7 +66,7 @@ class StorageWarmingTest {
       })
   void itSearchesEachKindOfCollection(String definition) throws Exception {
     fill(definition);
-    try (var warming = new StorageWarming(node, node::verifyIndexes, HOUR)) {
+    try (var warming = new StorageWarming(node, new Plan(node::verifyIndexes, HOUR))) {
       until(() -> warming.searches() > 300 || warming.isOver());
       assertThat(warming.searches()).isGreaterThan(300);
     }
@@ -74,7 +75,7 @@ class StorageWarmingTest {
   @Test
   void aNodeWithoutRecordsDoesNotWait() throws Exception {
     send("PUT", "", "{'dimension':2}", false);
-    try (var warming = new StorageWarming(node, node::verifyIndexes, HOUR)) {
+    try (var warming = new StorageWarming(node, new Plan(node::verifyIndexes, HOUR))) {
       until(warming::isOver);
       assertThat(warming.searches()).isZero();
     }
@@ -91,9 +92,8 @@ class StorageWarmingTest {
     try (var status =
         ReplayStatus.start(
             node,
-            node::verifyIndexes,
+            new Plan(node::verifyIndexes, budget),
             CLOCK,
-            budget,
             () -> Uninterruptibles.takeUninterruptibly(others),
             false)) {
       others.add(other);
@@ -109,7 +109,8 @@ class StorageWarmingTest {
   @Test
   void itsTimeDoesNotEndTheReadingOfIndexes() throws Exception {
     var read = new Semaphore(0);
-    try (var warming = new StorageWarming(node, read::acquireUninterruptibly, Duration.ZERO)) {
+    try (var warming =
+        new StorageWarming(node, new Plan(read::acquireUninterruptibly, Duration.ZERO))) {
       boolean wasOver = warming.isOver();
       read.release();
       until(warming::isOver);
@@ -130,12 +131,49 @@ class StorageWarmingTest {
     var read = new Semaphore(0);
     try (var status =
         ReplayStatus.start(
-            node, read::acquireUninterruptibly, CLOCK, HOUR, () -> List.of(other), false)) {
+            node,
+            new Plan(read::acquireUninterruptibly, HOUR),
+            CLOCK,
+            () -> List.of(other),
+            false)) {
       until(() -> status.check().problem().get().isEmpty());
       List<ShardReader> current = node.readers().stream().filter(ShardReader::isCurrent).toList();
       read.release();
       assertThat(current).containsExactly(needed);
       until(() -> node.readers().stream().allMatch(ShardReader::isCurrent));
+    }
+  }
+
+  @Test
+  void aNodeThatIsOverdueIsCurrentAsWellAsReady() throws Exception {
+    fill("{'dimension':2}");
+    var read = new Semaphore(0);
+    var plan = new Plan(read::acquireUninterruptibly, Duration.ofMillis(1), Duration.ZERO);
+    try (var status =
+        ReplayStatus.start(node, plan, CLOCK, () -> List.of(server.nodes().getLast()), false)) {
+      until(() -> status.check().problem().get().isEmpty());
+      List<ShardReader> cold = node.readers().stream().filter(r -> !r.isCurrent()).toList();
+      read.release();
+      assertThat(cold).isEmpty();
+    }
+  }
+
+  @Test
+  void aReplicaWaitsForItsGraphOnlyWhileAnotherNodeHasOne() throws Exception {
+    fill("{'dimension':2}");
+    ShardReader whole = node.readers().getFirst();
+    for (String lack : List.of("isGraphOverloaded", "isGraphPostponed")) {
+      ShardReader lacking =
+          Reflection.newProxy(
+              ShardReader.class,
+              (_, method, args) ->
+                  method.getName().equals(lack) ? true : method.invoke(whole, args));
+      StorageNodeView likewise =
+          Reflection.newProxy(StorageNodeView.class, (_, _, _) -> Optional.of(lacking));
+      assertThat(ReplayStatus.linking(List.of(lacking), List.of(likewise, node)))
+          .containsExactly(whole.shard());
+      assertThat(ReplayStatus.linking(List.of(lacking), List.of(likewise))).isEmpty();
+      assertThat(ReplayStatus.linking(List.of(whole), List.of(node))).isEmpty();
     }
   }
 
