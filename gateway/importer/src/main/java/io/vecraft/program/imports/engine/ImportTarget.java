@@ -17,6 +17,9 @@ public final class ImportTarget {
   /** An index that gets no further for so long is not waited for. */
   private static final Duration INDEX_PATIENCE = Duration.ofSeconds(60);
 
+  /** A shard that is being split builds no graph, and a split reports no progress. */
+  private static final Duration SPLIT_PATIENCE = Duration.ofMinutes(30);
+
   /** So many stored records say which types fields have that are not declared. */
   private static final int SAMPLE = 1_000;
 
@@ -207,7 +210,7 @@ public final class ImportTarget {
         boolean wasSplit = shards.size() != count;
         if (now < left || wasSplit) {
           since = System.nanoTime();
-        } else if (System.nanoTime() - since > INDEX_PATIENCE.toNanos()) {
+        } else if (System.nanoTime() - since > patience(shards).toNanos()) {
           display.note(
               "%,d vectors are not in the index yet; searches find them, but take longer."
                   .formatted(now));
@@ -217,6 +220,12 @@ public final class ImportTarget {
         left = wasSplit ? now : Math.min(left, now);
       }
     }
+  }
+
+  /** How long the shards of a description may take to index a further vector. */
+  static Duration patience(JsonNode shards) {
+    boolean isSplitting = shards.valueStream().anyMatch(s -> !s.path("splitting_into").isEmpty());
+    return isSplitting ? SPLIT_PATIENCE : INDEX_PATIENCE;
   }
 
   private JsonNode shards() {
