@@ -110,6 +110,9 @@ public final class LargeLoad {
       session.part("the load", () -> measure(session));
       done.complete(true);
       watching.join();
+      if (calls.failed() > 0) {
+        session.problems().accept(calls.failed() + " calls have failed");
+      }
       Table.Row row = session.row("end").put("failed calls", calls.failed());
       double own = (Machine.processNanos() - ownNanos) / 1e3 / plan.vectors();
       session.table().show(row.put("cpu us a record of the bench itself", own));

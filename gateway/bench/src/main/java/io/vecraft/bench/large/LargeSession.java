@@ -32,6 +32,9 @@ record LargeSession(
   static final Duration BETWEEN_SIGNS_OF_LIFE = Duration.ofSeconds(30);
   private static final Duration PATIENCE = Duration.ofHours(1);
 
+  /** Searches aim at 0.995. A sample of queries falls below this only if the graph is damaged. */
+  private static final double RECALL_MIN = 0.99;
+
   /** So many small writes may be in flight while replicas are compared. */
   private static final int IN_FLIGHT = 10;
 
@@ -135,7 +138,11 @@ record LargeSession(
           records.correct(
               among, query, calls.send("POST", Requests.SEARCH, search, LargeCalls.STRONG));
     }
-    return (double) correct / (LargeRecords.QUERIES * DataSet.K);
+    double recall = (double) correct / (LargeRecords.QUERIES * DataSet.K);
+    if (recall < RECALL_MIN) {
+      problems.accept("the recall is %.4f, which is below %s".formatted(recall, RECALL_MIN));
+    }
+    return recall;
   }
 
   Latencies search(Among among, int times) {
