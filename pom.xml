@@ -51,7 +51,7 @@
 
   <properties>
     <!-- The version of everything: program, packages and clients. -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

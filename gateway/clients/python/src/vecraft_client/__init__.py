@@ -158,4 +158,4 @@ __all__ = [
     "upload",
 ]
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
