@@ -176,6 +176,7 @@ public final class LargeLoad {
         .put("bytes that stay a record", disk / plan.vectors())
         .put("written : stay", (double) cost.bytes() / disk);
     resources.all().forEach(row::put);
+    row.put("RssFile of exact values MiB", resources.cachedExactValuesMib());
     ShardStates shards = session.shards();
     JsonNode used = shards.description().path("used_bytes");
     row.put("used_bytes MiB", used.isNumber() ? (Object) (used.asLong() >> 20) : "unknown");

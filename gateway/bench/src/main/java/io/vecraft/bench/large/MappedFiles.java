@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 
 /** How much of the checkpoint files that a process has mapped is in memory. */
 final class MappedFiles {
+  static final String EXACT_VALUES = "exact values";
+
   private static final Pattern MAPPING = Pattern.compile("\\p{XDigit}+-\\p{XDigit}+ .*");
   private static final Pattern ROW_FILE = Pattern.compile(".*/([a-z]+)[^/]*\\.rows");
 
@@ -46,7 +48,7 @@ final class MappedFiles {
   private static String part(String store) {
     return switch (store) {
       case "codes" -> "8-bit codes";
-      case "vectors", "norms" -> "exact values";
+      case "vectors", "norms" -> EXACT_VALUES;
       case "links", "upper", "starts", "states", "nodes" -> "graph";
       default -> "ids and versions";
     };

@@ -82,6 +82,20 @@ final class Resources {
     return noted(now);
   }
 
+  /** The part of {@code RssFile} that a compact layout with codes does not need in memory. */
+  long cachedExactValuesMib() {
+    long kib = 0;
+    for (ProcessHandle process : servers.processes()) {
+      try {
+        MappedFiles.Use use = MappedFiles.of(process.pid()).get(MappedFiles.EXACT_VALUES);
+        kib += use == null ? 0 : use.residentKib();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return kib >> 10;
+  }
+
   private synchronized Map<String, Long> noted(Map<String, Long> now) {
     now.forEach((name, value) -> peaks.merge(name, value, Math::max));
     return now;
