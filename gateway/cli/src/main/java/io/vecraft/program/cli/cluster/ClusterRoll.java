@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
         "End in order and start again every process but etcd, one after the other; each is ready"
             + " before the next ends, and none ends until it may stop.")
 final class ClusterRoll extends ClusterCommand.Action {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  /** A storage node may warm up for five minutes after it has caught up. */
+  private static final Duration PATIENCE = Duration.ofMinutes(8);
 
   @Override
   void run(LocalCluster cluster, Output out) throws IOException {
