@@ -98,6 +98,10 @@ final class StorageWarming implements AutoCloseable {
     var waiting = new ArrayDeque<>(node.readers());
     while (continues() && !waiting.isEmpty()) {
       ShardReader replica = waiting.remove();
+      if (replica.isGraphPostponed()) {
+        // Its scans would end the postponing, and throttle the import.
+        continue;
+      }
       int before = searches;
       try {
         node.catalog().collection(replica.shard().collectionId()).ifPresent(c -> burst(c, replica));
