@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -240,11 +241,25 @@ class BulkImportTest {
     try {
       importGoesOn = new CompletableFuture<>();
       node.begin();
-      await().atMost(Duration.ofMinutes(1)).until(parent::isGraphOverloaded);
-      assertThat(parent.isLate()).isFalse();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> {
+            records.write(collection, 0, UNLINKED_MAX);
+            parent.awaitFrontier(journal.barrier(), Deadline.afterMillis(60_000));
+            return parent.isGraphOverloaded();
+          });
+      await().atMost(Duration.ofMinutes(1)).until(() -> !parent.isGraphOverloaded());
     } finally {
       importGoesOn.complete(null);
     }
+  }
+
+  @Test
+  void aReplicaThatIsHeldBackDoesNotWaitForTheEndOfAnImport() {
+    ShardReplica replica = replica(imported("docs"));
+    assertThat(replica.bulkTerms().mayPostpone()).isTrue();
+    node.holdBack(Set.of(replica.shard()));
+    assertThat(replica.bulkTerms().mayPostpone()).isFalse();
   }
 
   @Test

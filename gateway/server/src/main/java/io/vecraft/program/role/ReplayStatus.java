@@ -46,6 +46,9 @@ final class ReplayStatus implements AutoCloseable {
   /** How long after the start a registered node may take to report its replicas. */
   private static final long HEARING_MS = 1_000;
 
+  /** A scan of more vectors takes longer than a walk of the graph. */
+  static final int WAITING_VECTORS_MAX = 16_384;
+
   private final StorageNode storage;
   private final StorageWarming.Plan plan;
   private final StampClock clock;
@@ -115,7 +118,10 @@ final class ReplayStatus implements AutoCloseable {
       if (plan.searches().isPositive() && warming.isEmpty() && (behind.isEmpty() || !mayWarm)) {
         warming = Optional.of(new StorageWarming(storage, plan));
       }
-      if (!mayWarm) {
+      if (mayWarm) {
+        // A replica that is held back does not postpone its graph.
+        storage.holdBack(linking);
+      } else {
         serve(linking);
       }
       problem = mayWarm && behind.isEmpty() ? Optional.of("the node is warming up") : behind;
@@ -143,17 +149,16 @@ final class ReplayStatus implements AutoCloseable {
         .filter(ShardReader::isCurrent);
   }
 
-  /** The shards whose searches would scan here, but not on another node. */
+  /**
+   * The shards whose searches would scan here, but not on another node. Whether that node is
+   * overloaded does not count, because a replica that sets the pace of an import often is.
+   */
   static Set<ShardId> linking(List<ShardReader> here, List<StorageNodeView> nodes) {
     return here.stream()
-        .filter(ReplayStatus::lacksGraph)
+        .filter(replica -> replica.unlinkedVectors() > WAITING_VECTORS_MAX)
         .map(ShardReader::shard)
-        .filter(shard -> current(nodes, shard).anyMatch(other -> !lacksGraph(other)))
+        .filter(shard -> current(nodes, shard).anyMatch(other -> !other.isGraphPostponed()))
         .collect(Collectors.toSet());
-  }
-
-  private static boolean lacksGraph(ShardReader replica) {
-    return replica.isGraphOverloaded() || replica.isGraphPostponed();
   }
 
   private boolean isOverdue() {

@@ -162,19 +162,24 @@ class StorageWarmingTest {
   void aReplicaWaitsForItsGraphOnlyWhileAnotherNodeHasOne() throws Exception {
     fill("{'dimension':2}");
     ShardReader whole = node.readers().getFirst();
-    for (String lack : List.of("isGraphOverloaded", "isGraphPostponed")) {
-      ShardReader lacking =
-          Reflection.newProxy(
-              ShardReader.class,
-              (_, method, args) ->
-                  method.getName().equals(lack) ? true : method.invoke(whole, args));
-      StorageNodeView likewise =
-          Reflection.newProxy(StorageNodeView.class, (_, _, _) -> Optional.of(lacking));
-      assertThat(ReplayStatus.linking(List.of(lacking), List.of(likewise, node)))
-          .containsExactly(whole.shard());
-      assertThat(ReplayStatus.linking(List.of(lacking), List.of(likewise))).isEmpty();
-      assertThat(ReplayStatus.linking(List.of(whole), List.of(node))).isEmpty();
-    }
+    ShardReader behind = with(whole, "unlinkedVectors", ReplayStatus.WAITING_VECTORS_MAX + 1);
+    StorageNodeView postponing = nodeOf(with(whole, "isGraphPostponed", true));
+    StorageNodeView throttling = nodeOf(with(whole, "isGraphOverloaded", true));
+    assertThat(ReplayStatus.linking(List.of(behind), List.of(postponing, throttling)))
+        .containsExactly(whole.shard());
+    assertThat(ReplayStatus.linking(List.of(behind), List.of(postponing))).isEmpty();
+    assertThat(ReplayStatus.linking(List.of(whole), List.of(node))).isEmpty();
+  }
+
+  private static ShardReader with(ShardReader replica, String figure, Object value) {
+    return Reflection.newProxy(
+        ShardReader.class,
+        (_, method, args) ->
+            method.getName().equals(figure) ? value : method.invoke(replica, args));
+  }
+
+  private static StorageNodeView nodeOf(ShardReader replica) {
+    return Reflection.newProxy(StorageNodeView.class, (_, _, _) -> Optional.of(replica));
   }
 
   private void fill(String definition) throws Exception {

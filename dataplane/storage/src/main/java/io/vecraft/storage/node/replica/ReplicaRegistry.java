@@ -118,6 +118,10 @@ public final class ReplicaRegistry {
     heldBack = Set.copyOf(shards);
   }
 
+  boolean isHeldBack(ShardId shard) {
+    return heldBack.contains(shard);
+  }
+
   public long startGoal(ShardId shard) {
     // Read first: shards are held back before the goal falls.
     long goal = startGoal;

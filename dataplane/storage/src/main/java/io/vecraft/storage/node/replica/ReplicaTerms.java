@@ -1,6 +1,7 @@
 package io.vecraft.storage.node.replica;
 
 import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.node.budget.NodeTerms;
 import io.vecraft.storage.node.config.StorageConfig;
@@ -26,8 +27,9 @@ final class ReplicaTerms extends NodeTerms {
   }
 
   /**
-   * A move or a split waits for the graph of a new replica, so that one builds once it is level. No
-   * split waits for the graph of a child whose parent has none either.
+   * A move or a split waits for the graph of a new replica, so that one builds once it is level, as
+   * does one that is held back after a start. No split waits for the graph of a child whose parent
+   * has none either.
    */
   @Override
   public boolean mayPostpone() {
@@ -35,7 +37,11 @@ final class ReplicaTerms extends NodeTerms {
         || ReplicaRegistry.placement(registry.catalog(), replica.shard())
             .filter(ShardSplits::isBuilding)
             .map(this::parentAwaitsEndOfImport)
-            .orElseGet(() -> registry.serving(replica.shard()).isPresent());
+            .orElseGet(this::getsReads);
+  }
+
+  private boolean getsReads() {
+    return registry.serving(replica.shard()).isPresent() && !registry.isHeldBack(replica.shard());
   }
 
   /** A retired parent counts too, because it keeps its memory for some seconds. */
@@ -69,12 +75,18 @@ final class ReplicaTerms extends NodeTerms {
     long begun = registry.splitBegun(replica.shard());
     return begun != 0
         && isSplitAdvancing()
-        && replica.measure(state -> hasGrownMuch(state, begun)).orElse(false);
+        && replica.measure(state -> hasGrownMuch(state, begun) && growsFast(state)).orElse(false);
   }
 
   private boolean hasGrownMuch(ShardState state, long since) {
     int before = state.rows().firstAbove(since);
     return state.size() - before > Math.max(splitGrowthMin, before / SPLIT_GROWTH_PARTS);
+  }
+
+  /** The throttle ends with the import, so that later writes do not wait for the split. */
+  private boolean growsFast(ShardState state) {
+    long secondAgo = Stamp.endOfMillis(Stamp.millis(replica.knownStamp()) - 1_000);
+    return state.size() - state.rows().firstAbove(secondAgo) > backlogMax() / 2;
   }
 
   /** The node's replicas of some shards of this collection, if that has ever been split. */
