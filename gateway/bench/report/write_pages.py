@@ -7,16 +7,16 @@ commit in `NAME.commit`.
 from __future__ import annotations
 
 import argparse
-import json
 import re
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
-HERE = Path(__file__).resolve().parent
+import millions
+from tables import HERE, Line, Row, columns, number, read, table, where
+
 HOME = HERE.parents[2]
-PAGES = (HOME / "docs/reference/benchmarks.md", HOME / "README.md")
+PAGES = ("docs/reference/benchmarks.md", "docs/operations/sizing.md", "README.md")
 PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 PEER = "qdrant-edge-py"
 LIVE_ENGINES = ("vecraft", PEER, "pgvector")
@@ -35,6 +35,7 @@ FOLDER_TITLES = {
 COMMANDS = {
     "million": "vecraft bench million --embeddings FILE"
     " --peers hnswlib,qdrant-edge-py,lancedb,LAUNCHER_OF_0.6.0",
+    **{run.report: f"vecraft bench million {run.options}" for run in millions.RUNS},
     "slow_reads": "overload.py --rounds 0",
     "live": "vecraft bench live --postgres URL --embeddings FILE",
     "vanish": "failover --vanish --pause-ms 200 --rounds 5",
@@ -46,36 +47,6 @@ COMMANDS = {
     "folder": "vecraft bench folder COVID_QA --rounds 3"
     " --once qdrant-edge-py:int8,fastembed,lancedb,chromadb",
 }
-
-Row = dict[str, Any]
-Line = Sequence[str | float]
-
-
-def read(name: str) -> Row:
-    report: Row = json.loads((HERE / f"{name}.json").read_text(encoding="utf-8"))
-    if report.get("quick"):
-        sys.exit(f"{name}.json is of a run with --quick, whose figures mean nothing")
-    return report
-
-
-def number(value: float) -> str:
-    """A measured rate or time gets three significant digits, because runs differ by more."""
-    return f"{value:,}" if isinstance(value, int) else f"{float(f'{value:.3g}'):,g}"
-
-
-def table(header: Sequence[str], lines: Iterable[Line], alignment: str = "---:") -> str:
-    cells = [[cell if isinstance(cell, str) else number(cell) for cell in line] for line in lines]
-    rule = "|---" + f"|{alignment}" * (len(header) - 1) + "|\n"
-    first, *others = (f"| {' | '.join(line)} |\n" for line in [header, *cells])
-    return first + rule + "".join(others)
-
-
-def columns(rows: Iterable[Row], *names: str) -> str:
-    return table(names, ([row.get(name, "") for name in names] for row in rows))
-
-
-def where(rows: Iterable[Row], wanted: Row) -> list[Row]:
-    return [row for row in rows if wanted.items() <= row.items()]
 
 
 def by_package(rows: list[Row], titles: dict[str, str]) -> str:
@@ -139,6 +110,7 @@ def headline() -> str:
     load = read("overload")["loads"][-1]
     completed = load["completed % of capacity"]
     events = [
+        millions.headline(),
         [
             "a journal leader or a storage node vanishes",
             f"calls pause for up to {number(pause / 1000)} s, and {failed} fail",
@@ -201,21 +173,21 @@ def slow_reads() -> str:
 
 
 def vanish() -> str:
-    titles = {
-        "killed": "machine of",
-        "writes longest_pause_ms": "writes paused ms",
-        "reads longest_pause_ms": "reads paused ms",
-        "writes failed": "failed writes",
-        "reads failed": "failed reads",
-        "ready_ms": "ready after ms",
-    }
-    lines = ([kill.get(name, "") for name in titles] for kill in read("vanish")["kills"])
-    return table([*titles.values()], lines)
+    def line(title: str, role: str) -> Line:
+        kills = [kill for kill in read("vanish")["kills"] if kill["killed"].startswith(role)]
+        times = ("writes longest_pause_ms", "reads longest_pause_ms", "ready_ms")
+        failed = sum(kill["writes failed"] + kill["reads failed"] for kill in kills)
+        return [title, len(kills), failed, *(max(kill[name] for kill in kills) for name in times)]
+
+    header = ["machine of", "rounds", "failed calls"]
+    header += ["writes paused ms", "reads paused ms", "ready after ms"]
+    return table(header, [line("journal leader", "journal"), line("storage node", "storage")])
 
 
 FIGURES: dict[str, Callable[[], str]] = {
     **{f.__name__: f for f in (summary, headline, live, vanish, overload, erasure, scaling)},
     **{f.__name__: f for f in (goals, reports, slow_reads)},
+    **millions.FIGURES,
     "million": million,
     "restores": lambda: columns(
         read("restores")["restores"], "times the history", "archive MiB", "seconds"
@@ -229,7 +201,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="fails if a page has other figures")
     check = parser.parse_args().check
-    for page in PAGES:
+    for page in map(HOME.joinpath, PAGES):
         old = page.read_text(encoding="utf-8")
         new = PLACE.sub(lambda place: place[1] + FIGURES[place[2]]() + place[3], old)
         if not check:
