@@ -51,8 +51,9 @@ class Run(NamedTuple):
 
 
 SMALL = Run("2.5 million", "millions_2", "--vectors 2500000")
+SINGLE = Run("5 million", "millions_5", "--vectors 5000000")
 LARGE = Run("25 million", "millions_25", "--vectors 25000000 --faults")
-RUNS = (SMALL, LARGE)
+RUNS = (SMALL, SINGLE, LARGE)
 
 CPU = "cpu us a record"
 WRITTEN = "bytes written a record"
@@ -123,7 +124,7 @@ def _prediction(run: Run) -> Line:
 
 def predictions() -> str:
     header = ["vectors", "memory by formula, GiB", "measured", "disk by formula, GiB", "measured"]
-    return table(header, map(_prediction, (SMALL, LARGE)))
+    return table(header, map(_prediction, RUNS))
 
 
 def _cluster(title: str, vectors: int, shards: int) -> Line:
