@@ -6,8 +6,13 @@ package io.vecraft.storage.read;
  * @param used of it now
  * @param limit from here on the node takes nothing that needs more
  * @param capacity all there is
+ * @param own the most of {@code used} that can belong to the replicas of this process
  */
-public record ResourceUse(Resource resource, long used, long limit, long capacity) {
+public record ResourceUse(Resource resource, long used, long limit, long capacity, long own) {
+  /** For a use of which it is not known how much belongs to others. */
+  public ResourceUse(Resource resource, long used, long limit, long capacity) {
+    this(resource, used, limit, capacity, used);
+  }
 
   /** What a process can run out of. */
   public enum Resource {
@@ -35,7 +40,7 @@ public record ResourceUse(Resource resource, long used, long limit, long capacit
   /** Of a disk with a reserve, the limit is lower by the bytes that are yet to be written. */
   public ResourceUse withDiskPromised(long bytes) {
     return resource == Resource.DISK && limit < capacity
-        ? new ResourceUse(resource, used, Math.clamp(limit - bytes, 0, limit), capacity)
+        ? new ResourceUse(resource, used, Math.clamp(limit - bytes, 0, limit), capacity, own)
         : this;
   }
 

@@ -27,7 +27,9 @@ public record MemoryBudget(long needed, long available) {
    */
   public static MemoryBudget of(List<ResourceUse> uses, long needed, long releasable, int nodes) {
     ResourceUse memory = memory(uses);
-    long measured = memory.limit() - (memory.used() - needed - releasable);
+    // Mapped files and codes that are still to be written are needed, but are no part of the use.
+    long held = Math.min(needed + releasable, memory.own());
+    long measured = memory.limit() - (memory.used() - held);
     return new MemoryBudget(needed, Math.clamp(measured, 0, byFormula(uses) / nodes));
   }
 

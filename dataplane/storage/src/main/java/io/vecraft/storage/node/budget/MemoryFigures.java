@@ -57,6 +57,13 @@ final class MemoryFigures {
     return all.stream().reduce(Figures::within);
   }
 
+  /** Returns the bytes of this process that no file backs; empty if the system does not say. */
+  Optional<Long> ofProcess() {
+    Map<String, Long> status = numbers(root.resolve("proc/self/status"));
+    return Optional.ofNullable(status.get("RssAnon:"))
+        .map(resident -> (resident + status.getOrDefault("VmSwap:", 0L)) * KIB);
+  }
+
   private Optional<Figures> machine() {
     Map<String, Long> info = numbers(root.resolve("proc/meminfo"));
     long total = info.getOrDefault("MemTotal:", 0L) * KIB;

@@ -108,19 +108,7 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
   private List<ResourceUse> read() {
     List<ResourceUse> uses = new ArrayList<>();
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    memory
-        .tightest()
-        .ifPresent(figures -> {
-          // The heap may grow without asking: what it may still take is not free.
-          long promised =
-              Math.clamp(heap.getMax() - heap.getCommitted(), 0, figures.capacity() / HEAP_SHARE);
-          uses.add(
-              use(
-                  Resource.MEMORY,
-                  Math.min(figures.capacity(), figures.used() + promised),
-                  figures.capacity(),
-                  memoryPercent));
-        });
+    memory.tightest().ifPresent(figures -> uses.add(memoryUse(figures, heap)));
     if (heap.getMax() > 0) {
       uses.add(use(Resource.HEAP, afterCollection(), heap.getMax(), memoryPercent));
     }
@@ -131,6 +119,16 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
     }
     data.flatMap(ProcessResources::disk).ifPresent(uses::add);
     return List.copyOf(uses);
+  }
+
+  private ResourceUse memoryUse(MemoryFigures.Figures figures, MemoryUsage heap) {
+    long capacity = figures.capacity();
+    // The heap may grow without asking: what it may still take is not free.
+    long promised = Math.clamp(heap.getMax() - heap.getCommitted(), 0, capacity / HEAP_SHARE);
+    long used = Math.min(capacity, figures.used() + promised);
+    long own = memory.ofProcess().map(all -> all - heap.getCommitted()).orElse(used);
+    return new ResourceUse(
+        Resource.MEMORY, used, limit(capacity, memoryPercent), capacity, Math.clamp(own, 0, used));
   }
 
   /** Blocks that only root may fill count as neither used nor free, as for df. */
@@ -147,7 +145,11 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
   }
 
   private static ResourceUse use(Resource resource, long used, long capacity, int percent) {
-    return new ResourceUse(resource, used, capacity / 100 * percent, capacity);
+    return new ResourceUse(resource, used, limit(capacity, percent), capacity);
+  }
+
+  private static long limit(long capacity, int percent) {
+    return capacity / 100 * percent;
   }
 
   private static long afterCollection() {

@@ -1,6 +1,7 @@
 package io.vecraft.storage.node.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.vecraft.index.memory.SharedBytes;
 import io.vecraft.storage.node.budget.MemoryFigures.Figures;
@@ -129,6 +130,19 @@ class ProcessResourcesTest {
     SharedBytes.allocate(60 << 20).release();
 
     assertThat(MemoryBudget.hasRoom(resources.get(), 1 << 20)).isFalse();
+  }
+
+  /** The replicas need 20 GiB by formula, but most of their codes are not written yet. */
+  @Test
+  void theMemoryOfAnotherProcessIsNotTakenForThatOfTheReplicas() throws IOException {
+    machine(100, 50);
+    file("proc/self/status", "RssAnon:\t%d kB\nVmSwap:\t%d kB\n".formatted(7 << 20, 1 << 20));
+    List<ResourceUse> uses = new ProcessResources(root, 90, Optional.empty()).get();
+
+    // Of the 90 GiB that are allowed, the other process has 42.
+    long wanted = 48 * GIB - Runtime.getRuntime().maxMemory();
+    assertThat(MemoryBudget.of(uses, 20 * GIB, 0, 1).available())
+        .isCloseTo(wanted, within(GIB / 4));
   }
 
   @Test
