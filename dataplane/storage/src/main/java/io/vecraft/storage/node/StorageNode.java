@@ -377,11 +377,6 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return lendable(shard).flatMap(replica -> replica.files().last());
   }
 
-  @Override
-  public boolean isInThisProcess() {
-    return true;
-  }
-
   /**
    * Opens the last checkpoint of a replica for reading; empty if none exists.
    *

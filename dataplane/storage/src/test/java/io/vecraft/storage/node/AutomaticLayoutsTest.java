@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -255,6 +256,27 @@ class AutomaticLayoutsTest {
   }
 
   @Test
+  void aNodeLeavesTheirShareToOthersThatStartAMomentLater() {
+    var sharers = new AtomicInteger(1);
+    limits = config -> config.withSharers(sharers::get);
+    CollectionState c = create("docs", "auto", COUNT);
+    StorageNode node = open("n", 4 * TIGHT);
+    assertThat(settled(node, c)).isEqualTo(FASTEST);
+    sharers.set(4);
+    assertThat(settled(node, c)).isEqualTo(SMALLEST);
+    node.checkpoint();
+    close(node);
+
+    sharers.set(1);
+    node = open("n", 4 * TIGHT);
+    assertThat(layout(node, c)).isEqualTo(SMALLEST);
+    adjust(node);
+    assertThat(vectors(node, c).linkNext()).isFalse();
+    sharers.set(4);
+    assertThat(settled(node, c)).isEqualTo(SMALLEST);
+  }
+
+  @Test
   void aNamedVectorThatIsAddedLaterIsLinkedCountedAndStoredInItsOwnStep() {
     CollectionState c = create("docs", "auto", COUNT);
     StorageNode node = open("n", AMPLE);
@@ -318,6 +340,8 @@ class AutomaticLayoutsTest {
       close(node);
       node = open("n", AMPLE);
       assertThat(vectors(node, c).linked()).isEqualTo(COUNT);
+      // The pause after a start begins with the first look.
+      adjust(node);
     }
     assertThat(settled(node, c)).isEqualTo(FASTEST);
   }

@@ -32,6 +32,7 @@ final class StorageNodes implements AutoCloseable {
   private Optional<StorageNodeView> local = Optional.empty(); // guarded by this
   private volatile List<StorageNodeView> others = List.of();
   private volatile List<StorageNodeView> views = List.of();
+  private volatile int mostOthers;
 
   private record Place(HostAndPort address, String pool) {}
 
@@ -92,6 +93,12 @@ final class StorageNodes implements AutoCloseable {
   private synchronized void publish() {
     others = known.values().stream().<StorageNodeView>map(Known::view).toList();
     views = Stream.concat(local.stream(), others.stream()).toList();
+    mostOthers = Math.max(mostOthers, others.size());
+  }
+
+  /** The most nodes that were in other processes at one time, so that restarts do not change it. */
+  int mostOthers() {
+    return mostOthers;
   }
 
   /** Those in other processes. */

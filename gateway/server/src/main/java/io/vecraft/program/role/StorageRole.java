@@ -112,6 +112,8 @@ public final class StorageRole {
                     .map(a -> a.waiting(LOG::warn).checkpointsOf(cluster.getRestored())),
                 /* inBackground= */ true)
             .restoredAt(cluster.getRestored().getStamp());
+    // Others can reach a loopback address only from the same machine.
+    boolean isOnOneMachine = node.address().isLoopback();
     StorageConfig config =
         StorageConfig.of(
                 settings.name(),
@@ -123,6 +125,7 @@ public final class StorageRole {
             .withIdleClose(Duration.ZERO)
             .withOthers(nodes::others)
             .withPeers(nodes::checkpoints)
+            .withSharers(() -> isOnOneMachine ? 1 + nodes.mostOthers() : 1)
             .withArchiving(archiving)
             .withArchived(archived(settings, cluster, journal.journal(), archive))
             .withResources(

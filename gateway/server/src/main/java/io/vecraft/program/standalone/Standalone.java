@@ -143,6 +143,7 @@ public final class Standalone implements AutoCloseable {
                   (int) config.limit(EngineLimit.PINS),
                   Duration.ofSeconds(config.limit(EngineLimit.DEDUP_WINDOW_S)))
               .withResources(resources)
+              .withSharers(config::replicas)
               .withIdleness(idleness)
               .withGate(config.gates().apply(name));
       nodes.add(opened.add(StorageNode.prepare(storage, journal, clock)));

@@ -23,7 +23,7 @@ public record MemoryBudget(long needed, long available) {
    * than that is in use by something else than the replicas.
    *
    * @param releasable bytes that replicas hold beyond the formula, until their next checkpoints
-   * @param nodes that share the process
+   * @param nodes that share the memory
    */
   public static MemoryBudget of(List<ResourceUse> uses, long needed, long releasable, int nodes) {
     ResourceUse memory = memory(uses);

@@ -12,11 +12,6 @@ public interface CheckpointSource {
   /** Name of the node. */
   String name();
 
-  /** Whether it shares the memory of this process. */
-  default boolean isInThisProcess() {
-    return false;
-  }
-
   /**
    * Copies its last checkpoint of a shard, verified, and makes it the one that counts there.
    *

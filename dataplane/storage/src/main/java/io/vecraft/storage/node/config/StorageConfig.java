@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +43,7 @@ import java.util.function.Supplier;
  * @param others the other storage nodes: asked for records of shards that this one does not have,
  *     when a transaction is decided
  * @param resources what the process uses of what it may have
+ * @param sharers how many storage nodes divide the same memory between them, including this one
  * @param idleness decides when background work may rest
  * @param gate holds replicas back in tests
  * @param onFailure called once when a replica cannot go on; ends the process in production
@@ -66,6 +68,7 @@ public record StorageConfig(
     CheckpointArchiving archiving,
     Supplier<List<? extends StorageNodeView>> others,
     Supplier<List<ResourceUse>> resources,
+    IntSupplier sharers,
     Idleness idleness,
     ReplayGate gate,
     Consumer<Throwable> onFailure) {
@@ -94,6 +97,7 @@ public record StorageConfig(
         CheckpointArchiving.NONE,
         List::of,
         new ProcessResources(MEMORY_PERCENT),
+        () -> 1,
         Idleness.inCluster(),
         ReplayGate.OPEN,
         onFailure);
@@ -180,6 +184,11 @@ public record StorageConfig(
     return with(c -> c.resources = figures);
   }
 
+  /** The same for one of so many nodes that share their memory. */
+  public StorageConfig withSharers(IntSupplier count) {
+    return with(c -> c.sharers = count);
+  }
+
   /** The same with other storage nodes to ask. */
   public StorageConfig withOthers(Supplier<List<? extends StorageNodeView>> nodes) {
     return with(c -> c.others = nodes);
@@ -212,6 +221,7 @@ public record StorageConfig(
     private CheckpointArchiving archiving;
     private Supplier<List<? extends StorageNodeView>> others;
     private Supplier<List<ResourceUse>> resources;
+    private IntSupplier sharers;
     private Idleness idleness;
     private ReplayGate gate;
     private Consumer<Throwable> onFailure;
@@ -236,6 +246,7 @@ public record StorageConfig(
       archiving = from.archiving;
       others = from.others;
       resources = from.resources;
+      sharers = from.sharers;
       idleness = from.idleness;
       gate = from.gate;
       onFailure = from.onFailure;
@@ -262,6 +273,7 @@ public record StorageConfig(
           archiving,
           others,
           resources,
+          sharers,
           idleness,
           gate,
           onFailure);

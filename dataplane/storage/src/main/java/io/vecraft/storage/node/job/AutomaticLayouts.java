@@ -59,6 +59,7 @@ public final class AutomaticLayouts {
   private Map<Graph, Double> searches = Map.of();
   private MemoryBudget budget = new MemoryBudget(-1, 0);
   private OptionalLong importedNanos = OptionalLong.empty();
+  private OptionalLong firstNanos = OptionalLong.empty();
   private long lookedNanos;
   private long measuredNanos;
   private boolean settling;
@@ -163,13 +164,17 @@ public final class AutomaticLayouts {
   }
 
   private MemoryBudget measure(Look look) {
-    long others =
-        config.peers().get().stream()
-            .filter(peer -> peer.isInThisProcess() && !peer.name().equals(config.name()))
-            .count();
     // The scratch memory of a bulk build is soon free again, and no reason to step down.
     return MemoryBudget.of(
-        config.resources().get(), look.needed, look.releasable + look.scratch, 1 + (int) others);
+        config.resources().get(),
+        look.needed,
+        look.releasable + look.scratch,
+        config.sharers().getAsInt());
+  }
+
+  /** The budget without other programs. Other nodes do not come and go, so they count at once. */
+  private long share() {
+    return MemoryBudget.byFormula(config.resources().get()) / config.sharers().getAsInt();
   }
 
   /** Whether a checkpoint of the state would release memory that the node needs. */
@@ -185,6 +190,9 @@ public final class AutomaticLayouts {
   }
 
   private void adjust(Look look, long nowNanos) {
+    if (firstNanos.isEmpty()) {
+      firstNanos = OptionalLong.of(nowNanos);
+    }
     countSearches(look, nowNanos);
     if (look.choices.isEmpty() && look.releasable == 0) {
       releaseDue = false;
@@ -204,13 +212,14 @@ public final class AutomaticLayouts {
     // The rest of an import would undo a step up, whose codes are written for nothing.
     boolean imports =
         look.streaming || importedNanos.stream().anyMatch(last -> nowNanos - last < IMPORT_NANOS);
-    // Codes that are still to be written are not measured yet, so the budget seems larger.
-    boolean mayStepUp = pause.allowsStepUp(nowNanos) && !look.encoding && !imports;
+    // Nodes that start together do not know of each other at once.
+    boolean starts = nowNanos - firstNanos.getAsLong() < StepPause.FIRST.toNanos();
+    boolean mayStepUp = pause.allowsStepUp(nowNanos) && !look.encoding && !imports && !starts;
     int[] steps =
         LayoutPlan.of(
             look.choices.stream().map(choice -> planned(choice, mayStepUp)).toList(),
             look.needed - look.choices.stream().mapToLong(Choice::bytes).sum(),
-            steadyBudget.of(budget, MemoryBudget.byFormula(config.resources().get()), nowNanos),
+            steadyBudget.of(budget, share(), nowNanos),
             look.toBuild);
     for (int i = 0; i < steps.length; i++) {
       Choice choice = look.choices.get(i);
