@@ -79,6 +79,10 @@ final class Deployment implements AutoCloseable {
     return healthChecks;
   }
 
+  boolean isCluster() {
+    return plan.cluster();
+  }
+
   int replicas() {
     return plan.cluster() ? CLUSTER_REPLICAS : 1;
   }

@@ -97,7 +97,7 @@ record LargeLosses(LargeSession session) {
     session.servers().loseAllButArchive();
     long began = System.nanoTime();
     calls.duringOutage(() -> {
-      row.put("first answer s", session.startAndSearch());
+      session.startAndSearch(row);
       session.awaitReady();
     });
     session.awaitSettled();

@@ -73,7 +73,7 @@ record LargeSession(
   void awaitReady() {
     await(
         "the servers",
-        Waits.PAUSE,
+        POLL,
         () -> servers.healthChecks().stream().allMatch(check -> calls.look(check).isPresent()));
   }
 
@@ -90,8 +90,11 @@ record LargeSession(
     await("the indexes", POLL, () -> settled(stored));
   }
 
-  /** Starts the processes, and returns the seconds until a strong search is answered. */
-  double startAndSearch() {
+  /**
+   * Starts the processes, and notes the seconds until a strong search is answered. The start of a
+   * cluster returns only when all its nodes are ready, which is later than its first answer.
+   */
+  void startAndSearch(Table.Row row) {
     long began = System.nanoTime();
     servers.start();
     byte[] search = records.newSearch(Among.ALL).getBytes(UTF_8);
@@ -99,7 +102,7 @@ record LargeSession(
         "the first answer",
         Duration.ofMillis(50),
         () -> calls.attempt("POST", Requests.SEARCH, search, LargeCalls.STRONG).succeeded());
-    return Machine.secondsSince(began);
+    row.put(servers.isCluster() ? "all ready s" : "first answer s", Machine.secondsSince(began));
   }
 
   /** Kills all processes and starts them again. */
@@ -107,7 +110,7 @@ record LargeSession(
     calls.duringOutage(() -> {
       Resources.Cost before = resources.cost();
       servers.kill();
-      row.put("first answer s", startAndSearch());
+      startAndSearch(row);
       row.put("cpu s", resources.cost().since(before).seconds());
     });
   }
