@@ -14,6 +14,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.budget.Sharers;
 import io.vecraft.storage.node.config.CompactionSettings;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.node.feed.Linkers;
@@ -258,7 +259,7 @@ class AutomaticLayoutsTest {
   @Test
   void aNodeLeavesTheirShareToOthersThatStartAMomentLater() {
     var sharers = new AtomicInteger(1);
-    limits = config -> config.withSharers(sharers::get);
+    limits = config -> config.withSharers(() -> Sharers.onOneMachine(sharers.get()));
     CollectionState c = create("docs", "auto", COUNT);
     StorageNode node = open("n", 4 * TIGHT);
     assertThat(settled(node, c)).isEqualTo(FASTEST);

@@ -22,6 +22,7 @@ import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.node.budget.ProcessResources;
+import io.vecraft.storage.node.budget.Sharers;
 import io.vecraft.storage.node.config.CheckpointArchiving;
 import io.vecraft.storage.node.config.CompactionSettings;
 import io.vecraft.storage.node.config.StorageConfig;
@@ -125,7 +126,7 @@ public final class StorageRole {
             .withIdleClose(Duration.ZERO)
             .withOthers(nodes::others)
             .withPeers(nodes::checkpoints)
-            .withSharers(() -> isOnOneMachine ? 1 + nodes.mostOthers() : 1)
+            .withSharers(() -> Sharers.onOneMachine(isOnOneMachine ? 1 + nodes.mostOthers() : 1))
             .withArchiving(archiving)
             .withArchived(archived(settings, cluster, journal.journal(), archive))
             .withResources(

@@ -32,6 +32,7 @@ import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.node.ReplicaComparison;
 import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.node.budget.ProcessResources;
+import io.vecraft.storage.node.budget.Sharers;
 import io.vecraft.storage.node.config.CheckpointArchiving;
 import io.vecraft.storage.node.config.StorageConfig;
 import java.nio.file.Files;
@@ -143,7 +144,7 @@ public final class Standalone implements AutoCloseable {
                   (int) config.limit(EngineLimit.PINS),
                   Duration.ofSeconds(config.limit(EngineLimit.DEDUP_WINDOW_S)))
               .withResources(resources)
-              .withSharers(config::replicas)
+              .withSharers(() -> Sharers.inOneProcess(config.replicas()))
               .withIdleness(idleness)
               .withGate(config.gates().apply(name));
       nodes.add(opened.add(StorageNode.prepare(storage, journal, clock)));

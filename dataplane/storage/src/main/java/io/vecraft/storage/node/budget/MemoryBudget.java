@@ -23,23 +23,28 @@ public record MemoryBudget(long needed, long available) {
    * than that is in use by something else than the replicas.
    *
    * @param releasable bytes that replicas hold beyond the formula, until their next checkpoints
-   * @param nodes that share the memory
    */
-  public static MemoryBudget of(List<ResourceUse> uses, long needed, long releasable, int nodes) {
+  public static MemoryBudget of(
+      List<ResourceUse> uses, long needed, long releasable, Sharers sharers) {
     ResourceUse memory = memory(uses);
     // Mapped files and codes that are still to be written are needed, but are no part of the use.
     long held = Math.min(needed + releasable, memory.own());
     long measured = memory.limit() - (memory.used() - held);
-    return new MemoryBudget(needed, Math.clamp(measured, 0, byFormula(uses) / nodes));
+    return new MemoryBudget(needed, Math.clamp(measured, 0, share(uses, sharers)));
   }
 
   /** The limit without the heap and the process, whatever is in use now. */
   public static long byFormula(List<ResourceUse> uses) {
+    return share(uses, Sharers.ALONE);
+  }
+
+  /** The same for one of several nodes. */
+  public static long share(List<ResourceUse> uses, Sharers sharers) {
     long limit = memory(uses).limit();
     long process =
         find(uses, Resource.HEAP).map(heap -> heap.capacity() + PROCESS_BYTES).orElse(0L);
     // A heap that is large for its machine seldom fills; if it does, that is measured.
-    return limit - Math.min(process, limit / 2);
+    return (limit - Math.min(process * sharers.processes(), limit / 2)) / sharers.nodes();
   }
 
   /** The memory in which mapped files can stay now. */

@@ -4,6 +4,7 @@ import io.vecraft.common.Idleness;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.storage.node.budget.ProcessResources;
+import io.vecraft.storage.node.budget.Sharers;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.replay.ReplayGate;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * @param others the other storage nodes: asked for records of shards that this one does not have,
  *     when a transaction is decided
  * @param resources what the process uses of what it may have
- * @param sharers how many storage nodes divide the same memory between them, including this one
+ * @param sharers the storage nodes that have the same memory, including this one
  * @param idleness decides when background work may rest
  * @param gate holds replicas back in tests
  * @param onFailure called once when a replica cannot go on; ends the process in production
@@ -68,7 +68,7 @@ public record StorageConfig(
     CheckpointArchiving archiving,
     Supplier<List<? extends StorageNodeView>> others,
     Supplier<List<ResourceUse>> resources,
-    IntSupplier sharers,
+    Supplier<Sharers> sharers,
     Idleness idleness,
     ReplayGate gate,
     Consumer<Throwable> onFailure) {
@@ -97,7 +97,7 @@ public record StorageConfig(
         CheckpointArchiving.NONE,
         List::of,
         new ProcessResources(MEMORY_PERCENT),
-        () -> 1,
+        () -> Sharers.ALONE,
         Idleness.inCluster(),
         ReplayGate.OPEN,
         onFailure);
@@ -184,9 +184,9 @@ public record StorageConfig(
     return with(c -> c.resources = figures);
   }
 
-  /** The same for one of so many nodes that share their memory. */
-  public StorageConfig withSharers(IntSupplier count) {
-    return with(c -> c.sharers = count);
+  /** The same for one of several nodes that share their memory. */
+  public StorageConfig withSharers(Supplier<Sharers> nodes) {
+    return with(c -> c.sharers = nodes);
   }
 
   /** The same with other storage nodes to ask. */
@@ -221,7 +221,7 @@ public record StorageConfig(
     private CheckpointArchiving archiving;
     private Supplier<List<? extends StorageNodeView>> others;
     private Supplier<List<ResourceUse>> resources;
-    private IntSupplier sharers;
+    private Supplier<Sharers> sharers;
     private Idleness idleness;
     private ReplayGate gate;
     private Consumer<Throwable> onFailure;

@@ -49,7 +49,9 @@ import org.slf4j.LoggerFactory;
  *   <li>nothing, if the journal still holds all of the shard
  * </ol>
  *
- * If none is, the shard is lost on this node: it reports so and answers no reads, and the
+ * A node that has no files of the shard, as for a new collection, asks other nodes last.
+ *
+ * <p>If none is whole, the shard is lost on this node: it reports so and answers no reads, and the
  * supervisor tries again, also with the archive of the journal. Damaged files are quarantined. A
  * checkpoint that the journal has been cut behind stays until a newer one has replaced it.
  */

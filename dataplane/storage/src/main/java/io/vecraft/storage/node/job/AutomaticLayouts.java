@@ -169,12 +169,12 @@ public final class AutomaticLayouts {
         config.resources().get(),
         look.needed,
         look.releasable + look.scratch,
-        config.sharers().getAsInt());
+        config.sharers().get());
   }
 
   /** The budget without other programs. Other nodes do not come and go, so they count at once. */
   private long share() {
-    return MemoryBudget.byFormula(config.resources().get()) / config.sharers().getAsInt();
+    return MemoryBudget.share(config.resources().get(), config.sharers().get());
   }
 
   /** Whether a checkpoint of the state would release memory that the node needs. */

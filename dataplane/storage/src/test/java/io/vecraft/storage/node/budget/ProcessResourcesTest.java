@@ -141,7 +141,7 @@ class ProcessResourcesTest {
 
     // Of the 90 GiB that are allowed, the other process has 42.
     long wanted = 48 * GIB - Runtime.getRuntime().maxMemory();
-    assertThat(MemoryBudget.of(uses, 20 * GIB, 0, 1).available())
+    assertThat(MemoryBudget.of(uses, 20 * GIB, 0, Sharers.ALONE).available())
         .isCloseTo(wanted, within(GIB / 4));
   }
 

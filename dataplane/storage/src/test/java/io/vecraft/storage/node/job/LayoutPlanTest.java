@@ -3,6 +3,7 @@ package io.vecraft.storage.node.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.storage.node.budget.MemoryBudget;
+import io.vecraft.storage.node.budget.Sharers;
 import io.vecraft.storage.node.job.LayoutPlan.Replica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
@@ -120,6 +121,10 @@ class LayoutPlanTest {
   }
 
   private static long available(long used, long needed, long releasable, int nodes) {
+    return available(used, needed, releasable, Sharers.inOneProcess(nodes));
+  }
+
+  private static long available(long used, long needed, long releasable, Sharers nodes) {
     var uses =
         List.of(
             new ResourceUse(Resource.MEMORY, used, 10 * GIB, 11 * GIB),
@@ -142,8 +147,13 @@ class LayoutPlanTest {
   }
 
   @Test
+  void eachProcessOfAMachineKeepsItsHeap() {
+    assertThat(available(GIB, GIB, 0, Sharers.onOneMachine(2))).isEqualTo(3 * GIB);
+  }
+
+  @Test
   void aSystemWithoutFiguresHasABudget() {
-    assertThat(MemoryBudget.of(List.of(), 0, 0, 1).available()).isPositive();
+    assertThat(MemoryBudget.of(List.of(), 0, 0, Sharers.ALONE).available()).isPositive();
   }
 
   @Test
