@@ -58,6 +58,9 @@ import picocli.CommandLine.Spec;
       CommandLine.HelpCommand.class
     })
 public final class ClusterCommand implements Runnable {
+  /** A storage node may warm up for five minutes after it has caught up. */
+  static final Duration START_PATIENCE = Duration.ofMinutes(8);
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -116,7 +119,6 @@ public final class ClusterCommand implements Runnable {
       sortOptions = false,
       description = "Start etcd and the processes; those that run already are left alone.")
   static final class Up implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration ASKING = Duration.ofSeconds(10);
 
     @Spec CommandSpec spec = CommandSpec.create();
@@ -232,7 +234,7 @@ public final class ClusterCommand implements Runnable {
       cluster.keepSettingsOf(System.getenv());
       cluster.start();
       for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
+        cluster.awaitReady(process.name(), START_PATIENCE);
         out.line("%-12s ready", process.name());
       }
       out.line("Vecraft is ready at %s", String.join(" ", cluster.endpoints()));

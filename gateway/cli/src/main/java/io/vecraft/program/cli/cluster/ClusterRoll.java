@@ -3,7 +3,6 @@ package io.vecraft.program.cli.cluster;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.local.LocalCluster;
 import java.io.IOException;
-import java.time.Duration;
 import picocli.CommandLine.Command;
 
 /** Restarts the local cluster without its clients noticing. */
@@ -14,11 +13,10 @@ import picocli.CommandLine.Command;
         "End in order and start again every process but etcd, one after the other; each is ready"
             + " before the next ends, and none ends until it may stop.")
 final class ClusterRoll extends ClusterCommand.Action {
-  /** A storage node may warm up for five minutes after it has caught up. */
-  private static final Duration PATIENCE = Duration.ofMinutes(8);
 
   @Override
   void run(LocalCluster cluster, Output out) throws IOException {
-    cluster.roll(PATIENCE, name -> out.line("%s is ready again", name), out::line);
+    cluster.roll(
+        ClusterCommand.START_PATIENCE, name -> out.line("%s is ready again", name), out::line);
   }
 }
