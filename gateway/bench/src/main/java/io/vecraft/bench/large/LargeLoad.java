@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,11 +56,16 @@ public final class LargeLoad {
 
   private final Harness harness;
   private final Plan plan;
+  private final Runnable save;
   private final GeneratedEmbeddings embeddings;
   private final List<String> problems = new CopyOnWriteArrayList<>();
 
-  public LargeLoad(Harness harness, Plan plan) {
+  /**
+   * @param save stores the report after each part, because a run of hours may be stopped
+   */
+  public LargeLoad(Harness harness, Plan plan, Runnable save) {
     this.harness = harness.seed(plan.seed()).put("plan", plan);
+    this.save = save;
     this.plan = plan;
     this.embeddings = new GeneratedEmbeddings(plan.dimension(), plan.seed());
   }
@@ -146,16 +152,24 @@ public final class LargeLoad {
     Table.Row row = session.row("start, not in the totals").put("cpu s", start.seconds());
     session.table().show(row.put("written MiB", start.bytes() >> 20));
     new LargeWriter(session, plan.faults()).run(plan.searches());
-    session.part("the rest", () -> rest(session, start));
-    session.part("the searches", () -> searches(session));
-    session.part("the restart", () -> restart(session));
+    part(session, "the rest", () -> rest(session, start));
+    part(session, "the searches", () -> searches(session));
+    part(session, "the restart", () -> restart(session));
     var losses = new LargeLosses(session);
     if (plan.faults() && plan.cluster()) {
-      session.part("the rebuild", losses::loseNode);
-      session.part("the restore", losses::restore);
+      part(session, "the rebuild", losses::loseNode);
+      part(session, "the restore", losses::restore);
     } else if (plan.faults()) {
-      session.part("the delete", losses::deleteTenth);
+      part(session, "the delete", losses::deleteTenth);
     }
+  }
+
+  private void part(LargeSession session, String name, Runnable part) {
+    session.part(name, part);
+    var soFar = new ArrayList<>(problems);
+    soFar.add("the run has not ended");
+    harness.put("problems", soFar);
+    save.run();
   }
 
   /** The totals include the checkpoint that follows the load, so this waits for its time. */
@@ -164,8 +178,14 @@ public final class LargeLoad {
     long began = System.nanoTime();
     Duration interval = session.servers().checkpointInterval();
     session.pass("the last checkpoint", interval);
+    // A faster layout may be written now, which takes minutes and needs a checkpoint of its own.
+    if (!session.settled(session.count())) {
+      session.awaitSettled();
+      session.pass("the checkpoint of the new layout", interval);
+    }
+    long settled = System.nanoTime();
     boolean idle = false;
-    while (!idle && System.nanoTime() - began < interval.plus(REST_PATIENCE).toNanos()) {
+    while (!idle && System.nanoTime() - settled < REST_PATIENCE.toNanos()) {
       session.awaitSettled();
       idle = staysIdle(session, Math.clamp(interval.toSeconds() / 6, 1, 10));
     }

@@ -146,9 +146,18 @@ final class BenchMillionCommand implements Callable<Integer> {
     }
     try (Harness harness = Harnesses.open(report)) {
       var plan = new LargeLoad.Plan(vectors, dimension, seed, cluster, searches, faults, settings);
-      boolean complete = new LargeLoad(harness, plan).run(peers.stream().distinct().toList());
+      var load = new LargeLoad(harness, plan, () -> saveSoFar(harness));
+      boolean complete = load.run(peers.stream().distinct().toList());
       int code = report.save(harness.finish());
       return complete ? code : ExitCodes.FAILURE;
+    }
+  }
+
+  private void saveSoFar(Harness harness) {
+    try {
+      var _ = report.save(harness.report());
+    } catch (IOException e) {
+      harness.line("The report cannot be saved yet: %s", e);
     }
   }
 
