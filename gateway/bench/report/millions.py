@@ -5,21 +5,32 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Callable
+from statistics import mean
 from typing import Any, NamedTuple
 
-from tables import Line, number, read, table
+from tables import Line, number, read, table, where
 
 MIB = 1 << 20
 GIB = 1 << 30
 DIMENSION = 128
 
 #: The parts of a record on the page on sizing: a version with one declared field, an id of eight
-#: digits with its label, the graph, and 8-bit codes.
-COMPACT_BYTES = (108 + 16) + (8 + 12 + 14) + 156 + (DIMENSION + 16)
+#: digits with its label, and the graph.
+BASE_BYTES = (108 + 16) + (8 + 12 + 14) + 156
+CODE_BYTES = DIMENSION + 16
 EXACT_BYTES = 4 * DIMENSION
 NEIGHBOUR_CODE_BYTES = 448 + 4 * DIMENSION
+SMALLEST = "compact/lvq8"
+RESIDENT_BYTES = {
+    "fast/lvq8": BASE_BYTES + CODE_BYTES + EXACT_BYTES + NEIGHBOUR_CODE_BYTES,
+    "compact/none": BASE_BYTES + EXACT_BYTES,
+    SMALLEST: BASE_BYTES + CODE_BYTES,
+}
 JOURNAL_BYTES = 4 * DIMENSION + 12 + 30
 PROCESS_BYTES = 512 * MIB
+
+#: Each node of the measured cluster has the whole journal.
+CLUSTER_NODES = 3
 
 #: The storage nodes for which clusters are computed.
 NODE_GIB = 64
@@ -46,14 +57,19 @@ class Run(NamedTuple):
     def shards(self) -> int:
         return int(self.at_rest("shards").split()[0])
 
-    def layout(self) -> str:
-        return " and ".join(re.findall(r"\w+/\w+", self.at_rest("shards")))
+    def layouts(self) -> list[str]:
+        return re.findall(r"\w+/\w+", self.at_rest("shards"))
 
 
 SMALL = Run("2.5 million", "millions_2", "--vectors 2500000")
 SINGLE = Run("5 million", "millions_5", "--vectors 5000000")
+PEER = "LAUNCHER_OF_0.6.0"
+SPLIT = Run(
+    "6 million", "millions_6", f"--vectors 6000000 --server split-records=5000000 --peers {PEER}"
+)
 LARGE = Run("25 million", "millions_25", "--vectors 25000000 --faults")
-RUNS = (SMALL, SINGLE, LARGE)
+CLUSTER = Run("5 million, cluster", "millions_cluster", "--vectors 5000000 --cluster --faults")
+RUNS = (SMALL, SINGLE, SPLIT, LARGE, CLUSTER)
 
 CPU = "cpu us a record"
 WRITTEN = "bytes written a record"
@@ -67,6 +83,7 @@ def loads() -> str:
         "bytes that stay": ("at rest", "bytes that stay a record"),
         "slowest small write, ms": ("indexed", "write slowest ms"),
         "recall": ("verified after the load", "recall"),
+        "P50 of a search, ms": ("search", "P50 ms"),
         "processor time of a search, ms": ("search", "cpu ms"),
         "with a filter of 1%": ("search of 1%", "cpu ms"),
         "first answer after a restart, s": ("kill -9 at rest", "first answer s"),
@@ -74,7 +91,7 @@ def loads() -> str:
         "P50 of later ones, ms": ("kill -9 at rest", "later P50 ms"),
     }
     lines: list[Line] = [
-        ["shards and layout", *(f"{run.shards()} `{run.layout()}`" for run in RUNS)],
+        ["shards and layout", *(f"{run.shards()} `{'`, `'.join(run.layouts())}`" for run in RUNS)],
         *([title, *(run.figure(*at) for run in RUNS)] for title, at in figures.items()),
     ]
     return table(["", *(run.title for run in RUNS)], lines)
@@ -85,16 +102,43 @@ def faults() -> str:
         ("25 million: first answer after a kill during a split", LARGE, "kill -9 during"),
         ("25 million: a tenth is deleted", LARGE, "delete a tenth"),
         ("25 million: the compaction", LARGE, "compaction"),
+        ("cluster: all nodes are ready after a kill", CLUSTER, "kill -9 at rest"),
+        ("cluster: a node that has lost its directory is rebuilt", CLUSTER, "rebuild"),
+        ("cluster: all nodes are restored from the archive", CLUSTER, "restore"),
     )
     lines = (
         [
             title,
-            run.figure(what, "s") or run.figure(what, "first answer s"),
+            next(
+                filter(None, (run.figure(what, f) for f in ("s", "first answer s", "all ready s")))
+            ),
             *(run.figure(what, f"{call} slowest ms") for call in ("search", "write")),
         ]
         for title, run, what in events
     )
     return table(["event", "seconds", "slowest search, ms", "slowest write, ms"], lines)
+
+
+def ratios() -> str:
+    """A goal is not measured, so it is not rounded."""
+    # The peer was stopped after its last write, and its equal steps are only a part of its cost.
+    steps = where(read(SPLIT.report)[PEER], {"what": "step"})
+    to_peer = f"below {number(SPLIT.at_rest(CPU) / mean(step[CPU] for step in steps))}"
+    filtered = SPLIT.figure("search of 1%", "cpu : that without a filter")
+    first = SPLIT.figure("kill -9 at rest", "first : later")
+    lines: list[Line] = [
+        ["6 million: processor time to that of 0.6.0", to_peer, "0.6"],
+        ["6 million: a search with a filter of 1% to one without", filtered, "4"],
+        ["6 million: the first hundred searches to later ones", first, "3"],
+        ["25 to 2.5 million: processor time", LARGE.at_rest(CPU) / SMALL.at_rest(CPU), "1.5"],
+        ["25 to 2.5 million: bytes", LARGE.at_rest(WRITTEN) / SMALL.at_rest(WRITTEN), "1.5"],
+        ["cluster to single server: processor time", _cluster_factor(), "3"],
+    ]
+    return table(["ratio", "result", "goal"], lines)
+
+
+def _cluster_factor() -> float:
+    return float(CLUSTER.at_rest(CPU) / SINGLE.at_rest(CPU))
 
 
 def headline() -> Line:
@@ -107,18 +151,19 @@ def headline() -> Line:
 
 
 def _prediction(run: Run) -> Line:
-    """A compact layout leaves exact values to files, so their cached pages do not count."""
-    is_fast = run.layout().startswith("fast")
-    stored = COMPACT_BYTES + EXACT_BYTES + (NEIGHBOUR_CODE_BYTES if is_fast else 0)
-    resident = stored if is_fast else COMPACT_BYTES
-    cached = 0 if is_fast else run.at_rest("RssFile of exact values MiB")
+    """The shards of a run are equally large. Cached values that are left to files do not count."""
+    layouts = run.layouts()
+    resident = mean(RESIDENT_BYTES[layout] for layout in layouts)
+    stored = resident + EXACT_BYTES * layouts.count(SMALLEST) / len(layouts)
+    cached = run.at_rest("RssFile of exact values MiB") if layouts == [SMALLEST] else 0
     rss = run.at_rest("RssAnon MiB") + run.at_rest("RssFile MiB")
+    replicas, processes = (REPLICAS, CLUSTER_NODES) if run is CLUSTER else (1, 1)
     return [
         run.title,
-        (run.vectors() * resident + PROCESS_BYTES) / GIB,
+        (run.vectors() * resident * replicas + PROCESS_BYTES * processes) / GIB,
         "not recorded" if cached == "" else (rss - cached) * MIB / GIB,
-        run.vectors() * (stored + JOURNAL_BYTES) / GIB,
-        run.at_rest("disk MiB") * MIB / GIB,
+        run.vectors() * (stored * replicas + JOURNAL_BYTES * processes) / GIB,
+        (run.at_rest("disk MiB") - run.at_rest("archive MiB")) * MIB / GIB,
     ]
 
 
@@ -129,10 +174,10 @@ def predictions() -> str:
 
 def _cluster(title: str, vectors: int, shards: int) -> Line:
     budget = (0.9 * NODE_GIB - NODE_GIB / 10 - 0.5) * GIB
-    nodes = math.ceil(vectors * REPLICAS * COMPACT_BYTES / (0.7 * budget))
-    record_us = REPLICAS * LARGE.at_rest(CPU)
+    nodes = math.ceil(vectors * REPLICAS * RESIDENT_BYTES[SMALLEST] / (0.7 * budget))
+    record_us = _cluster_factor() * LARGE.at_rest(CPU)
     core_hours = vectors * record_us / 3.6e9
-    search_ms = LARGE.figure("search", "cpu ms") * shards / LARGE.shards()
+    search_ms = CLUSTER.figure("search", "cpu ms") * shards / CLUSTER.shards()
     costs = (core_hours, core_hours / (nodes * NODE_CORES), search_ms / 1000)
     return [title, shards, nodes, *(float(f"{cost:.2g}") for cost in costs)]
 
@@ -144,5 +189,5 @@ def clusters() -> str:
 
 
 FIGURES: dict[str, Callable[[], str]] = {
-    f.__name__: f for f in (loads, faults, predictions, clusters)
+    f.__name__: f for f in (loads, ratios, faults, predictions, clusters)
 }

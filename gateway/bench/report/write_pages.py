@@ -106,7 +106,7 @@ def headline() -> str:
     kills = read("vanish")["kills"]
     pause = max(kill[f"{kind} longest_pause_ms"] for kill in kills for kind in ("writes", "reads"))
     failed = sum(kill["writes failed"] + kill["reads failed"] for kill in kills)
-    restore = max(row["seconds"] for row in read("restores")["restores"])
+    restore = number(millions.CLUSTER.figure("restore", "s"))
     load = read("overload")["loads"][-1]
     completed = load["completed % of capacity"]
     events = [
@@ -115,7 +115,7 @@ def headline() -> str:
             "a journal leader or a storage node vanishes",
             f"calls pause for up to {number(pause / 1000)} s, and {failed} fail",
         ],
-        ["a cluster with 100,000 vectors is restored", f"it answers after {number(restore)} s"],
+        ["a cluster with five million vectors is restored", f"it is ready after {restore} s"],
         [
             f"a server gets {load['times']} times the load that it can carry",
             f"it completes {completed:.0f}% of its capacity, and refuses the rest",
