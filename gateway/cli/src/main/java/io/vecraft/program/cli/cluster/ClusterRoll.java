@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
         "End in order and start again every process but etcd, one after the other; each is ready"
             + " before the next ends, and none ends until it may stop.")
 final class ClusterRoll extends ClusterCommand.Action {
-
   @Override
   void run(LocalCluster cluster, Output out) throws IOException {
     cluster.roll(
