@@ -21,10 +21,9 @@ import java.util.zip.CRC32C;
  * One immutable file of rows: the rows from byte 0, so that they can be mapped, then a footer with
  * the CRC32C of each 16 KiB block, the shape of the rows and a CRC32C over the footer itself.
  *
- * <p>A block is verified when it is first touched, and then gets what later deltas have of it.
- * Unless it is cached, it is read through a channel for that, because a bad sector under a mapping
- * ends the process with SIGBUS. No channel stays open: a node may have more files than descriptors.
- * Thread-safe.
+ * <p>A block is verified when it is first touched, and then gets what later deltas have of it. It
+ * is read through a channel for that, because a bad sector under a mapping ends the process with
+ * SIGBUS. No channel stays open: a node may have more files than descriptors. Thread-safe.
  */
 final class RowFile {
   static final int BLOCK_BYTES = 16 << 10;
@@ -324,7 +323,7 @@ final class RowFile {
 
   /** Verifies blocks {@code from} to {@code to - 1}; those that are verified only {@code again}. */
   private void compare(int from, int to, boolean again) {
-    if (!source.isMapped() || (!again && isCached(slice(source, from, to)))) {
+    if (!source.isMapped()) {
       accept(slice(data, from, to), from, again);
       return;
     }
@@ -340,11 +339,6 @@ final class RowFile {
         accept(batch, first, again);
       }
     }
-  }
-
-  /** Whether the pages are in the system's cache, and so need no disk. It maps them if so. */
-  private static boolean isCached(MemorySegment mapped) {
-    return mapped.isLoaded() && NativeMemory.populate(mapped);
   }
 
   /** False if the mapped file has lost its name or cannot be opened, and after an interrupt. */
