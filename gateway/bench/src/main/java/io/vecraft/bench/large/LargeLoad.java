@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Loads millions of generated vectors, and reports what the load, searches and a restart cost. Each
@@ -56,14 +57,14 @@ public final class LargeLoad {
 
   private final Harness harness;
   private final Plan plan;
-  private final Runnable save;
+  private final Consumer<JsonNode> save;
   private final GeneratedEmbeddings embeddings;
   private final List<String> problems = new CopyOnWriteArrayList<>();
 
   /**
    * @param save stores the report after each part, because a run of hours may be stopped
    */
-  public LargeLoad(Harness harness, Plan plan, Runnable save) {
+  public LargeLoad(Harness harness, Plan plan, Consumer<JsonNode> save) {
     this.harness = harness.seed(plan.seed()).put("plan", plan);
     this.save = save;
     this.plan = plan;
@@ -169,7 +170,7 @@ public final class LargeLoad {
     var soFar = new ArrayList<>(problems);
     soFar.add("the run has not ended");
     harness.put("problems", soFar);
-    save.run();
+    session.part("saving the report", () -> save.accept(harness.report()));
   }
 
   /** The totals include the checkpoint that follows the load, so this waits for its time. */

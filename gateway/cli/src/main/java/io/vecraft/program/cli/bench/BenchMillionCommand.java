@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.bench.Harness;
 import io.vecraft.bench.large.LargeComparison;
 import io.vecraft.bench.large.LargeGrowth;
@@ -9,6 +10,7 @@ import io.vecraft.bench.large.LargeRun;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.failure.UsageException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -146,18 +148,18 @@ final class BenchMillionCommand implements Callable<Integer> {
     }
     try (Harness harness = Harnesses.open(report)) {
       var plan = new LargeLoad.Plan(vectors, dimension, seed, cluster, searches, faults, settings);
-      var load = new LargeLoad(harness, plan, () -> saveSoFar(harness));
+      var load = new LargeLoad(harness, plan, this::saveSoFar);
       boolean complete = load.run(peers.stream().distinct().toList());
       int code = report.save(harness.finish());
       return complete ? code : ExitCodes.FAILURE;
     }
   }
 
-  private void saveSoFar(Harness harness) {
+  private void saveSoFar(JsonNode soFar) {
     try {
-      var _ = report.save(harness.report());
+      var _ = report.save(soFar);
     } catch (IOException e) {
-      harness.line("The report cannot be saved yet: %s", e);
+      throw new UncheckedIOException(e);
     }
   }
 
