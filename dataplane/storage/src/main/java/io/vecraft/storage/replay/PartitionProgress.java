@@ -102,9 +102,11 @@ public final class PartitionProgress implements AutoCloseable {
               public void onRecords(PullResponse batch) {
                 boolean records = !has(partition, batch.getLastOffset());
                 learn(partition, batch);
-                readers.stream()
-                    .filter(r -> r.partitions.contains(partition))
-                    .forEach(r -> r.moved(partition, records));
+                for (Reader reader : readers) {
+                  if (reader.partitions.contains(partition)) {
+                    reader.moved(partition, records);
+                  }
+                }
               }
 
               @Override
@@ -201,11 +203,10 @@ public final class PartitionProgress implements AutoCloseable {
         // Each turn closes the partitions again, so the replays would keep each other awake.
         return;
       }
-      long common =
-          partitions.stream()
-              .mapToLong(p -> told.getOrDefault(p, Told.NOTHING).closed())
-              .min()
-              .orElse(0);
+      long common = Long.MAX_VALUE;
+      for (int one : partitions) {
+        common = Math.min(common, position(one).closed());
+      }
       lock.lock();
       try {
         boolean write = records && partition >= Partitions.FIRST_DATA && !closes;
@@ -218,6 +219,15 @@ public final class PartitionProgress implements AutoCloseable {
         lock.unlock();
       }
       wake();
+    }
+
+    void ignoreClosingsUpTo(long stamp) {
+      lock.lock();
+      try {
+        closed = Math.max(closed, stamp);
+      } finally {
+        lock.unlock();
+      }
     }
 
     /** While it dozes, only the records of SYSTEM wake it. */

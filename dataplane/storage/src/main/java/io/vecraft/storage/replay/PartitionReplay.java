@@ -84,6 +84,10 @@ public final class PartitionReplay implements AutoCloseable {
   /** The partitions that the last pull has left out because they were full. Guarded by lock. */
   private final List<Integer> heldBack = new ArrayList<>();
 
+  // Only the background thread uses these two.
+  private long shardedAsOf;
+  private boolean isSharded;
+
   private volatile boolean closed;
   private volatile Optional<Throwable> failure = Optional.empty();
   private volatile long knownStamp;
@@ -192,6 +196,9 @@ public final class PartitionReplay implements AutoCloseable {
         wanted = ALL;
       }
       advance(wanted, Deadline.afterMillis(CLOSE_TIMEOUT_MS), settings.pullBytes());
+      if (settings.closes() && knownStamp <= frontier() && !hasShardedCollection()) {
+        reader.ignoreClosingsUpTo(frontier());
+      }
       decideOverdue(Deadline.afterMillis(CLOSE_TIMEOUT_MS));
     } catch (VecraftException e) {
       // A replay also ends when a replica joins, which is no failure of the partition.
@@ -200,6 +207,20 @@ public final class PartitionReplay implements AutoCloseable {
         Thread.sleep(PAUSE);
       }
     }
+  }
+
+  /**
+   * The report of a turn's closing begins the next turn, about a hundred times a second. Only a
+   * collection with several shards needs that pace: an eventual read sees a write to one shard when
+   * the others have reached its stamp.
+   */
+  private boolean hasShardedCollection() {
+    Catalog catalog = merge.catalog();
+    if (catalog.stamp() != shardedAsOf) {
+      shardedAsOf = catalog.stamp();
+      isSharded = catalog.collections().stream().anyMatch(one -> one.getPlacementsCount() > 1);
+    }
+    return isSharded;
   }
 
   /** Has all three partitions closed at a stamp of now, so that what has come can be applied. */

@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.Idleness;
@@ -20,10 +21,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Readers, and writers that wait until a write is applied, against the building of graphs. */
+/** What the background thread of a replay does between writes, and whom it must not hold up. */
 class ReplayHelpTest {
   @TempDir Path directory;
 
@@ -50,7 +55,7 @@ class ReplayHelpTest {
                   merge,
                   ReplaySettings.of(Duration.ofMillis(1)),
                   ReplayGate.OPEN,
-                  new Linking(linking, linked))) {
+                  new Linking(linking, linked, new AtomicInteger()))) {
         replay.start();
         linking.await();
         for (int i = 0; i < 3; i++) {
@@ -65,11 +70,51 @@ class ReplayHelpTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aReplayKeepsItselfAwakeOnlyForCollectionsWithSeveralShards(int shards) {
+    var turns = new AtomicInteger();
+    var open = new CountDownLatch(0);
+    try (var journal = new TestJournal(directory);
+        var news = new PartitionProgress(journal.api(), Idleness.inCluster())) {
+      CollectionState c = journal.create("docs", 2, shards, Map.of());
+      var merge =
+          new PartitionMerge(
+              journal.partition(c, "r"),
+              PartitionMerge.Offsets.START,
+              Catalog.empty(journal.partitions),
+              0,
+              new NoShards());
+      try (var replay =
+          new PartitionReplay(
+              journal.api(),
+              news,
+              journal.clock,
+              merge,
+              ReplaySettings.of(Duration.ofHours(1)),
+              ReplayGate.OPEN,
+              new Linking(open, open, turns))) {
+        replay.start();
+        long written =
+            journal.write(c, journal.upsert(c, "r", "{}", TestJournal.always(), 0, 1), "r");
+        ConditionFactory soon = await().atMost(Duration.ofMinutes(1));
+        soon.until(() -> replay.frontier() >= written);
+        if (shards == 1) {
+          soon.during(Duration.ofMillis(500)).until(() -> turns.getAndSet(0) == 0);
+        } else {
+          soon.until(() -> turns.get() > 30);
+        }
+      }
+    }
+  }
+
   /** Links one vector, which takes until the test says that it is done. */
-  private record Linking(CountDownLatch begun, CountDownLatch done)
+  private record Linking(CountDownLatch begun, CountDownLatch done, AtomicInteger turns)
       implements PartitionReplay.Hooks {
     @Override
-    public void applied() {}
+    public void applied() {
+      turns.incrementAndGet();
+    }
 
     @Override
     public boolean helpToLink() {
