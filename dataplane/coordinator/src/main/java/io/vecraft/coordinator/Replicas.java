@@ -164,13 +164,15 @@ public final class Replicas {
     Set<ShardReader> hadTurn = new HashSet<>();
     long turnMillis = FIRST_TURN_MILLIS;
     long patienceEnds = System.nanoTime() + patience(deadline);
-    VecraftException last =
-        new VecraftException(ErrorCode.UNAVAILABLE, "no replica serves shard " + shard);
+    Optional<VecraftException> last = Optional.empty();
     while (true) {
       List<ShardReader> alive = of(shard).stream().filter(r -> !failed.contains(r)).toList();
       if (alive.isEmpty()) {
-        if (System.nanoTime() - patienceEnds >= 0 || !PASSING.contains(last.code())) {
-          throw last;
+        VecraftException why =
+            last.orElseGet(() ->
+                new VecraftException(ErrorCode.UNAVAILABLE, "no replica serves shard " + shard));
+        if (System.nanoTime() - patienceEnds >= 0 || !PASSING.contains(why.code())) {
+          throw why;
         }
         pause();
         failed.clear();
@@ -199,7 +201,7 @@ public final class Replicas {
             stamp, sooner(deadline, alive.size() == 1 ? LONGEST_TURN_MILLIS : turnMillis));
         return reader;
       } catch (VecraftException e) {
-        last = e;
+        last = Optional.of(e);
         if (e.code() == ErrorCode.DEADLINE_EXCEEDED) {
           deadline.check("waiting for a replica of " + shard);
           hadTurn.add(reader);

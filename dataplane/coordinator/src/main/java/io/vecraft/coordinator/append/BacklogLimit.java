@@ -9,8 +9,10 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * Holds a write back while the text index or the graph of its shard is far behind, so that searches
@@ -48,15 +50,17 @@ public final class BacklogLimit {
    * any backlog, and an import must not fail because it is fast.
    */
   public void awaitGraphs(WriteContext context, List<Operation> operations) {
-    List<Operation> vectors = operations.stream().filter(BacklogLimit::hasVector).toList();
-    int passages =
-        vectors.stream()
-            .flatMap(o ->
-                o.hasEmbed()
-                    ? Stream.of(o.getEmbed().getValue())
-                    : o.getUpsert().getNamedVectorsList().stream())
-            .mapToInt(NamedVector::getPassagesCount)
-            .sum();
+    List<Operation> vectors = new ArrayList<>();
+    int passages = 0;
+    for (Operation operation : operations) {
+      if (hasVector(operation)) {
+        vectors.add(operation);
+        passages += operation.getEmbed().getValue().getPassagesCount();
+        for (NamedVector named : operation.getUpsert().getNamedVectorsList()) {
+          passages += named.getPassagesCount();
+        }
+      }
+    }
     if (Math.max(vectors.size(), passages) < IMPORT_VECTORS_MIN) {
       return;
     }
@@ -78,8 +82,12 @@ public final class BacklogLimit {
   /** For half of the time that the request has left. */
   private void awaitTexts(WriteContext context, List<Operation> operations) {
     long until = System.nanoTime() + context.deadline().remainingNanos() / 2;
-    List<ShardId> shards =
-        operations.stream().filter(o -> !o.hasDelete()).map(ShardIds::of).distinct().toList();
+    Set<ShardId> shards = new LinkedHashSet<>();
+    for (Operation operation : operations) {
+      if (!operation.hasDelete()) {
+        shards.add(ShardIds.of(operation));
+      }
+    }
     for (ShardId shard : shards) {
       while (isTextOverloaded(shard)) {
         if (System.nanoTime() - until < 0) {

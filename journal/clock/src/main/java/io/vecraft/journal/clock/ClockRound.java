@@ -1,6 +1,7 @@
 package io.vecraft.journal.clock;
 
 import io.vecraft.common.Threads;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +116,14 @@ final class ClockRound {
    * The smallest stamp (slot 0) above all values and not below the lower median of machine times.
    */
   static long stampOf(List<ClockAnswer> answers) {
-    long value = answers.stream().mapToLong(ClockAnswer::value).max().orElseThrow();
-    long[] machines = answers.stream().mapToLong(ClockAnswer::machineMillis).sorted().toArray();
+    // Each write asks several times, and streams would allocate more than the rest of a question.
+    long value = Long.MIN_VALUE;
+    long[] machines = new long[answers.size()];
+    for (int i = 0; i < machines.length; i++) {
+      value = Math.max(value, answers.get(i).value());
+      machines[i] = answers.get(i).machineMillis();
+    }
+    Arrays.sort(machines);
     long median = Math.clamp(machines[(machines.length - 1) / 2], 0, Stamp.MAX_MILLIS);
     return Math.max(Stamp.above(value, 0), Stamp.of(median, 0, 0));
   }

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
  */
 final class MemoryFigures {
   private static final long KIB = 1024;
+  private static final Pattern NAMED_NUMBER = Pattern.compile("(\\S+)\\s+(\\d{1,18})(?:\\s.*)?");
 
   private final Path root;
 
@@ -133,10 +136,10 @@ final class MemoryFigures {
 
   private static Map<String, Long> numbers(Path file) {
     Map<String, Long> numbers = new HashMap<>();
+    Matcher named = NAMED_NUMBER.matcher("");
     for (String line : lines(file)) {
-      String[] words = line.split("\\s+");
-      if (words.length > 1 && words[1].matches("\\d{1,18}")) {
-        numbers.put(words[0], Long.parseLong(words[1]));
+      if (named.reset(line).matches()) {
+        numbers.put(named.group(1), Long.parseLong(named.group(2)));
       }
     }
     return numbers;

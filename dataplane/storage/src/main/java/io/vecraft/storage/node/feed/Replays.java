@@ -17,6 +17,7 @@ import io.vecraft.storage.replay.PartitionProgress;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.replay.ReplaySettings;
 import io.vecraft.storage.replay.Undecided;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -235,15 +236,21 @@ public final class Replays implements AutoCloseable {
         seen = now;
         config.idleness().noticeChange();
       }
-      if (pace.getAsBoolean()
-          && target.feeds().stream()
-              .map(feed -> feed.lease().state())
-              .anyMatch(state ->
-                  state.unlinkedVectors() > 0
-                      || state.text().backlog() > 0
-                      || state.fields().isBehind())) {
+      if (pace.getAsBoolean() && hasBacklog()) {
         linkers.announce();
       }
+    }
+
+    private boolean hasBacklog() {
+      for (Feed feed : target.feeds()) {
+        ShardState state = feed.lease().state();
+        if (state.unlinkedVectors() > 0
+            || state.text().backlog() > 0
+            || state.fields().isBehind()) {
+          return true;
+        }
+      }
+      return false;
     }
 
     @Override

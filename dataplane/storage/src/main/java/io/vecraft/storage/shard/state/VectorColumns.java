@@ -46,6 +46,9 @@ public final class VectorColumns implements AutoCloseable {
   /** By name; replaced as a whole. */
   private volatile List<VectorColumn> columns = List.of();
 
+  /** The graphs of {@link #columns}, which each turn of a replay and of a linker asks for. */
+  private volatile List<ShardVectors> graphs = List.of();
+
   /** Reads may still use them, so they are freed with the state, which a compaction replaces. */
   private final List<VectorColumn> dropped = new CopyOnWriteArrayList<>();
 
@@ -136,7 +139,7 @@ public final class VectorColumns implements AutoCloseable {
   private void dropIf(Predicate<VectorColumn> isDropped) {
     List<VectorColumn> gone = columns.stream().filter(isDropped).toList();
     dropped.addAll(gone);
-    columns = columns.stream().filter(isDropped.negate()).toList();
+    replace(columns.stream().filter(isDropped.negate()).toList());
     for (VectorColumn column : gone) {
       column.graph().flatMap(ShardVectors::index).ifPresent(index -> index.builds().abandon());
     }
@@ -155,7 +158,12 @@ public final class VectorColumns implements AutoCloseable {
     List<VectorColumn> more = new ArrayList<>(columns);
     more.add(column);
     more.sort(Comparator.comparing(VectorColumn::name));
-    columns = List.copyOf(more);
+    replace(List.copyOf(more));
+  }
+
+  private void replace(List<VectorColumn> now) {
+    graphs = now.stream().flatMap(column -> column.graph().stream()).toList();
+    columns = now;
   }
 
   /** For the copy of a compaction: takes over the names and the layouts of the original. */
@@ -202,7 +210,7 @@ public final class VectorColumns implements AutoCloseable {
 
   /** The graphs of the dense ones, by name. */
   List<ShardVectors> graphs() {
-    return columns.stream().flatMap(column -> column.graph().stream()).toList();
+    return graphs;
   }
 
   /**
