@@ -2,6 +2,7 @@ package io.vecraft.storage.node.job;
 
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.storage.node.feed.ReplicaGroup;
 import io.vecraft.storage.node.life.JobKind;
 import io.vecraft.storage.node.replica.Lease;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class Checkpoints {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
   private static final Duration URGENT_INTERVAL = Duration.ofSeconds(1);
+  private static final int INTERVALS_DURING_IMPORT = 5;
 
   private final NodeParts node;
   private final Predicate<ShardState> releasesMemory;
@@ -44,7 +46,7 @@ public final class Checkpoints {
   List<BackgroundLoop> loops() {
     return List.of(
         urgent,
-        node.loop("checkpoint", node.config().checkpointInterval(), this::writeAll),
+        node.loop("checkpoint", node.config().checkpointInterval(), this::writeDue),
         node.loop("scrub", node.config().scrubInterval(), this::scrub));
   }
 
@@ -82,6 +84,22 @@ public final class Checkpoints {
 
   public void writeAll() {
     node.registry().all().forEach(replica -> write(replica.shard()));
+  }
+
+  private void writeDue() {
+    node.registry().all().stream()
+        .filter(replica -> !awaitsMoreOfImport(replica))
+        .forEach(replica -> write(replica.shard()));
+  }
+
+  /**
+   * New ids change pages all over their table, so each checkpoint of an import writes all of it.
+   * The bytes that a restart replays stay bounded by {@link #writeUrgent}.
+   */
+  private boolean awaitsMoreOfImport(ShardReplica replica) {
+    long age = Stamp.millis(replica.frontier()) - Stamp.millis(replica.files().stamp());
+    return age < INTERVALS_DURING_IMPORT * node.config().checkpointInterval().toMillis()
+        && replica.measure(ShardState::isGrowing).orElse(false);
   }
 
   /** Has one written on another thread. */

@@ -173,6 +173,10 @@ public final class GraphLinker {
     if (awaitsCheckpoint()) {
       growth.forget();
     }
+    return isGrowing();
+  }
+
+  boolean isGrowing() {
     return growth.isRunning(System.nanoTime());
   }
 

@@ -500,6 +500,11 @@ public final class ShardState implements AutoCloseable {
     return unlinked;
   }
 
+  /** Whether an import is adding to a large graph. */
+  public boolean isGrowing() {
+    return graphs().stream().anyMatch(ShardVectors::isGrowing);
+  }
+
   /** Has the next checkpoint store whole graphs, although an import has only just ended. */
   public void endGrowth() {
     graphs().forEach(ShardVectors::endGrowth);

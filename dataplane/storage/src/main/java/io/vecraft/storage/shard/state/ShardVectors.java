@@ -439,6 +439,10 @@ public final class ShardVectors implements AutoCloseable {
     return linker.map(GraphLinker::bytesToBuild).orElse(0L);
   }
 
+  boolean isGrowing() {
+    return linker.filter(GraphLinker::isGrowing).isPresent();
+  }
+
   void endGrowth() {
     linker.ifPresent(GraphLinker::endGrowth);
   }
