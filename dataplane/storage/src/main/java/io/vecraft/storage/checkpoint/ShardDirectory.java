@@ -78,7 +78,7 @@ public final class ShardDirectory {
 
   /** A directory next to this one for the first checkpoint of a child, while it is written. */
   public ShardDirectory forChild(ShardId child) {
-    return new ShardDirectory(node, child, path.getFileName() + CHILD);
+    return new ShardDirectory(node, child, path.getFileName() + CHILD + child.shard());
   }
 
   /**
@@ -371,8 +371,15 @@ public final class ShardDirectory {
   }
 
   /** The directories of copies that are in progress, or that a crash has left. */
-  public List<ShardDirectory> copies() {
-    return Stream.of(staged(), staged().incoming(), source(), source().incoming(), forChild(shard))
+  public List<ShardDirectory> copies() throws IOException {
+    // Earlier releases wrote the children in turn, and their directory has no number.
+    Stream<ShardDirectory> ofChildren =
+        ofCollection(node, shard.collectionId()).stream()
+            .map(other -> String.valueOf(other.getFileName()))
+            .filter(name -> name.startsWith(path.getFileName() + CHILD))
+            .map(name -> new ShardDirectory(node, shard, name));
+    return Stream.concat(
+            Stream.of(staged(), staged().incoming(), source(), source().incoming()), ofChildren)
         .filter(copy -> Files.isDirectory(copy.path))
         .toList();
   }

@@ -10,6 +10,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.NamedVector;
@@ -33,7 +34,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -54,9 +57,11 @@ class BulkImportTest {
 
   @TempDir private Path directory;
   private final List<Throwable> failures = new ArrayList<>();
+  private final Set<Thread> splitters = ConcurrentHashMap.newKeySet();
   private TestJournal journal;
   private GeneratedRecords records;
   private StorageNode node;
+  private Duration checkpointInterval = Duration.ofMinutes(1);
   private volatile long memory = 1L << 30;
 
   /** Until it is complete, the node's linkers cannot notice that a stream has ended. */
@@ -87,6 +92,8 @@ class BulkImportTest {
   private List<ResourceUse> resources() {
     if (Thread.currentThread().getName().startsWith("linker")) {
       importGoesOn.join();
+    } else if (Thread.currentThread().getName().startsWith("split")) {
+      splitters.add(Thread.currentThread());
     }
     return List.of(new ResourceUse(Resource.MEMORY, 0, memory, memory));
   }
@@ -97,6 +104,7 @@ class BulkImportTest {
           StorageNode.prepare(
               StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add)
                   .withLimits(UNLINKED_MAX, 10, Duration.ofHours(1))
+                  .withCheckpointInterval(checkpointInterval)
                   .withResources(this::resources),
               journal.api(),
               journal.clock);
@@ -160,6 +168,25 @@ class BulkImportTest {
   }
 
   @Test
+  void anImportIsStoredAtEveryFifthInterval() {
+    checkpointInterval = Duration.ofMillis(100);
+    CollectionState collection = imported("docs");
+    ShardReplica replica = replica(collection);
+    turn(replica);
+    node.begin();
+    var stored = new TreeSet<Long>();
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> {
+          records.write(collection, 0, 3 * UNLINKED_MAX);
+          stored.add(Stamp.millis(replica.files().stamp()));
+          return stored.tailSet(1L).size() == 3;
+        });
+    assertThat(stored.last() - stored.higher(0L)).isGreaterThanOrEqualTo(2 * 5 * 100);
+  }
+
+  @Test
   void aBulkGraphHasTheVectorsOfEarlierMoments() {
     CollectionState collection = imported("docs");
     long before = replica(collection).frontier();
@@ -208,6 +235,42 @@ class BulkImportTest {
     assertThat(buildersInSplitOf(collection))
         .hasSize(2)
         .allMatch(line -> line.contains("is built in bulk"));
+  }
+
+  @Test
+  void theChildrenAreCopiedSideBySideIfTheMemoryAllows() {
+    CollectionState collection = imported("docs");
+    finish(replica(collection));
+    buildersInSplitOf(collection);
+    assertThat(splitters).hasSize(Math.min(2, Runtime.getRuntime().availableProcessors()));
+  }
+
+  @Test
+  void theChildrenAreCopiedInTurnIfOnlyOneFits() {
+    CollectionState collection = imported("docs");
+    ShardReplica parent = replica(collection);
+    finish(parent);
+    memory = 2 * ShardCompaction.bytesOfCopy(Inside.state(parent), parent.horizon());
+    buildersInSplitOf(collection);
+    assertThat(splitters).hasSize(1);
+  }
+
+  @Test
+  void anImportThatIsLinkedAsItArrivesAlsoWaitsForASplit() {
+    CollectionState collection = imported("docs");
+    ShardReplica parent = replica(collection);
+    finish(parent);
+    journal.beginSplit(collection, 0, 2);
+    records.write(collection, COUNT, 2 * COUNT);
+    finish(replica(collection));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> {
+          records.write(collection, 0, UNLINKED_MAX);
+          finish(replica(collection));
+          node.registry().bulkTurns().noteSplitStep();
+          return parent.isGraphOverloaded() && !parent.isGraphPostponed();
+        });
   }
 
   @Test

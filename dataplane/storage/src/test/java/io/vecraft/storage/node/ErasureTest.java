@@ -257,7 +257,8 @@ class ErasureTest {
     await().until(() -> findings().isEmpty());
     assertThat(filesWithSecret()).isEmpty();
 
-    for (String suffix : List.of("", ".new", ".new.incoming", ".source", ".child", ".damaged")) {
+    for (String suffix :
+        List.of("", ".new", ".new.incoming", ".source", ".child", ".child2", ".damaged")) {
       Path copy = Files.createDirectories(directory.resolve("copy"));
       Path left = Files.writeString(copy.resolve("left"), SECRET);
       Files.move(

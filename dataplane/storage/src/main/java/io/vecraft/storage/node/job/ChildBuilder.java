@@ -1,5 +1,7 @@
 package io.vecraft.storage.node.job;
 
+import com.google.common.collect.Lists;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.Threads;
@@ -38,19 +40,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the first checkpoints of the children that a split places on this node, on a separate
- * thread. The supervisor then opens them like any replica that joins.
+ * Writes the first checkpoints of the children that a split places on this node, side by side if
+ * the memory allows. The supervisor then opens them like any replica that joins.
  *
  * <p>Each child has one node that builds it, and the others wait for a while to copy it. It is made
  * from the replica of its parent here, or from a copy of another node's checkpoint of the parent.
@@ -78,7 +82,10 @@ final class ChildBuilder {
   private final Map<ShardId, Deadline> paused = new HashMap<>();
 
   /** The children whose files were written or copied, and are not read yet. */
-  private final Set<ShardId> unread = new HashSet<>();
+  private final Set<ShardId> unread = ConcurrentHashMap.newKeySet();
+
+  /** All linkers help one child at a time. */
+  private final Lock linking = new ReentrantLock();
 
   /**
    * A state of a parent.
@@ -294,14 +301,34 @@ final class ChildBuilder {
       long bytes = ShardCompaction.bytesOfCopy(source.state(), horizon) / parent.getChildrenCount();
       Runnable endLoan = node.retention().lend(place);
       try {
-        for (ShardPlacement child : toBuild()) {
-          if (memory.fits(parentId, bytes, "split")) {
-            asJob(child, job -> write(source, horizon, child, job));
+        for (List<ShardPlacement> group : Lists.partition(toBuild(), atOnce(source, bytes))) {
+          if (memory.fits(parentId, bytes * group.size(), "split")) {
+            SideBySide.run(
+                "split", group, child -> asJob(child, job -> write(source, horizon, child, job)));
           }
         }
       } finally {
         endLoan.run();
       }
+    }
+
+    /**
+     * How many children to copy at once. They must leave room for the build of a graph, and as much
+     * again for an import, or the node would step the parent down for the sake of speed.
+     */
+    private int atOnce(Parent source, long bytesOfChild) {
+      long ofBuild =
+          source.state().graphs().stream()
+                  .flatMap(graph -> graph.index().stream())
+                  .mapToLong(index -> index.builds().scratchBytes(index.size()))
+                  .max()
+                  .orElse(0)
+              / parent.getChildrenCount();
+      int count = Math.min(parent.getChildrenCount(), Runtime.getRuntime().availableProcessors());
+      while (count > 1 && !hasRoom(2 * (count * bytesOfChild + ofBuild))) {
+        count--;
+      }
+      return count;
     }
 
     private void write(Parent source, Horizon horizon, ShardPlacement child, Job job) {
@@ -358,13 +385,23 @@ final class ChildBuilder {
       if (!copy.copy(stop)) {
         return false;
       }
+      while (!Uninterruptibles.tryLockUninterruptibly(linking, INTERVAL)) {
+        if (job.isCancelled()) {
+          return false;
+        }
+      }
       try (var work = SharedWork.urgent(() -> !source.isLate().getAsBoolean() && copy.linkSome())) {
         node.linkers().offer(Optional.of(work));
-        return copy.link(stop, bytes -> MemoryBudget.hasRoom(config.resources().get(), bytes));
+        return copy.link(stop, ChildBuilder.this::hasRoom);
       } finally {
         node.linkers().offer(Optional.empty());
+        linking.unlock();
       }
     }
+  }
+
+  private boolean hasRoom(long bytes) {
+    return MemoryBudget.hasRoom(config.resources().get(), bytes);
   }
 
   private static void stepDown(ShardVectors graph) {

@@ -110,7 +110,8 @@ final class ErasureCleaner {
   /** Only a fetch, a compaction or a split uses such a copy, and none of them runs meanwhile. */
   private void discardCopies(ShardReplica replica) {
     ShardDirectory directory = replica.files().directory();
-    if (directory.copies().isEmpty()) {
+    Supervisor.Work find = _ -> !directory.copies().isEmpty();
+    if (!node.supervisor().run(replica.shard(), JobKind.ERASURE, find)) {
       return;
     }
     Supervisor.Work discard =

@@ -412,7 +412,7 @@ public final class ShardReplica extends ReplicaReads {
   @Override
   public boolean isGraphOverloaded() {
     // Without the pace of the graph, an import would outrun the replay, and with it strong reads.
-    if ((lagMillis() > LATE_MILLIS / 2 || bulkTerms.outgrowsSplit()) && isGraphPostponed()) {
+    if ((lagMillis() > LATE_MILLIS / 2 && isGraphPostponed()) || bulkTerms.outgrowsSplit()) {
       return true;
     }
     return measure(state ->
