@@ -18,6 +18,8 @@ def read(name: str) -> Row:
     report: Row = json.loads((HERE / f"{name}.json").read_text(encoding="utf-8"))
     if report.get("quick"):
         sys.exit(f"{name}.json is of a run with --quick, whose figures mean nothing")
+    if "the run has not ended" in report.get("problems", []):
+        sys.exit(f"{name}.json is of a run that has not ended")
     return report
 
 
