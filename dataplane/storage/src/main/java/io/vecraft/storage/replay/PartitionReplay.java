@@ -465,6 +465,10 @@ public final class PartitionReplay implements AutoCloseable {
             advanceLocked(undecided.isPresent() ? ALL : stamp, deadline, settings.pullBytes());
           }
           if (settings.closes()) {
+            if (knownStamp > frontier() && undecided.isEmpty()) {
+              // The tail does not report a record that this thread has pulled before it.
+              reader.wake();
+            }
             // Not closed that far yet, or held back: mostly another process acts next.
             awaitNews(reached, deadline);
           }
