@@ -372,15 +372,19 @@ public final class ShardDirectory {
 
   /** The directories of copies that are in progress, or that a crash has left. */
   public List<ShardDirectory> copies() throws IOException {
-    // Earlier releases wrote the children in turn, and their directory has no number.
-    Stream<ShardDirectory> ofChildren =
-        ofCollection(node, shard.collectionId()).stream()
-            .map(other -> String.valueOf(other.getFileName()))
-            .filter(name -> name.startsWith(path.getFileName() + CHILD))
-            .map(name -> new ShardDirectory(node, shard, name));
-    return Stream.concat(
-            Stream.of(staged(), staged().incoming(), source(), source().incoming()), ofChildren)
+    Stream<ShardDirectory> own =
+        Stream.of(staged(), staged().incoming(), source(), source().incoming());
+    return Stream.concat(own, unfinishedChildren().stream())
         .filter(copy -> Files.isDirectory(copy.path))
+        .toList();
+  }
+
+  /** The directories of {@link #forChild} that exist. Earlier releases gave theirs no number. */
+  public List<ShardDirectory> unfinishedChildren() throws IOException {
+    return ofCollection(node, shard.collectionId()).stream()
+        .map(other -> String.valueOf(other.getFileName()))
+        .filter(name -> name.startsWith(path.getFileName() + CHILD))
+        .map(name -> new ShardDirectory(node, shard, name))
         .toList();
   }
 

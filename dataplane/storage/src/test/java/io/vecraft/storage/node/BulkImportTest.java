@@ -20,6 +20,7 @@ import io.vecraft.storage.node.budget.BulkTurns;
 import io.vecraft.storage.node.budget.NodeTerms;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.node.feed.Linkers;
+import io.vecraft.storage.node.life.JobKind;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
@@ -67,6 +68,8 @@ class BulkImportTest {
   /** Until it is complete, the node's linkers cannot notice that a stream has ended. */
   private volatile CompletableFuture<Void> importGoesOn = CompletableFuture.completedFuture(null);
 
+  private volatile CompletableFuture<Void> splitGoesOn = CompletableFuture.completedFuture(null);
+
   @BeforeEach
   void start() {
     journal = new TestJournal(directory.resolve("journal"));
@@ -94,6 +97,7 @@ class BulkImportTest {
       importGoesOn.join();
     } else if (Thread.currentThread().getName().startsWith("split")) {
       splitters.add(Thread.currentThread());
+      splitGoesOn.join();
     }
     return List.of(new ResourceUse(Resource.MEMORY, 0, memory, memory));
   }
@@ -174,16 +178,19 @@ class BulkImportTest {
     ShardReplica replica = replica(collection);
     turn(replica);
     node.begin();
+    // A stall of the machine ends the import for a moment, so the test waits for an unbroken row.
     var stored = new TreeSet<Long>();
     await()
         .pollInterval(Duration.ofMillis(10))
         .atMost(Duration.ofMinutes(1))
         .until(() -> {
           records.write(collection, 0, 3 * UNLINKED_MAX);
-          stored.add(Stamp.millis(replica.files().stamp()));
-          return stored.tailSet(1L).size() == 3;
+          long now = Stamp.millis(replica.files().stamp());
+          if (stored.add(now) && stored.size() > 1 && now - stored.lower(now) < 5 * 100) {
+            stored.headSet(now).clear();
+          }
+          return stored.tailSet(1L).size() == 5;
         });
-    assertThat(stored.last() - stored.higher(0L)).isGreaterThanOrEqualTo(2 * 5 * 100);
   }
 
   @Test
@@ -241,8 +248,29 @@ class BulkImportTest {
   void theChildrenAreCopiedSideBySideIfTheMemoryAllows() {
     CollectionState collection = imported("docs");
     finish(replica(collection));
-    buildersInSplitOf(collection);
-    assertThat(splitters).hasSize(Math.min(2, Runtime.getRuntime().availableProcessors()));
+    assertThat(threadsThatSplit(collection))
+        .hasSize(Math.min(2, Runtime.getRuntime().availableProcessors()));
+  }
+
+  /** The split goes on when the node knows both children, or it might copy the first alone. */
+  private Set<Thread> threadsThatSplit(CollectionState collection) {
+    var children = List.of(new ShardId(collection.getId(), 1), new ShardId(collection.getId(), 2));
+    try {
+      splitGoesOn = new CompletableFuture<>();
+      node.begin();
+      journal.beginSplit(collection, 0, 2);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> children.stream().allMatch(id -> node.supervisor().admits(id, JobKind.BUILD)));
+    } finally {
+      splitGoesOn.complete(null);
+    }
+    for (ShardId child : children) {
+      await().atMost(Duration.ofMinutes(1)).until(() -> node.reader(child).isPresent());
+      assertThat(records.recall(node.reader(child).orElseThrow(), 50)).isGreaterThan(0.99);
+    }
+    return splitters;
   }
 
   @Test
@@ -251,8 +279,7 @@ class BulkImportTest {
     ShardReplica parent = replica(collection);
     finish(parent);
     memory = 2 * ShardCompaction.bytesOfCopy(Inside.state(parent), parent.horizon());
-    buildersInSplitOf(collection);
-    assertThat(splitters).hasSize(1);
+    assertThat(threadsThatSplit(collection)).hasSize(1);
   }
 
   @Test
@@ -271,6 +298,13 @@ class BulkImportTest {
           node.registry().bulkTurns().noteSplitStep();
           return parent.isGraphOverloaded() && !parent.isGraphPostponed();
         });
+
+    Inside.state(parent).endGrowth();
+    for (int id = 0; id < 2 * UNLINKED_MAX; id++) {
+      journal.write(collection, journal.delete(collection, "r" + id), "r" + id);
+    }
+    node.registry().bulkTurns().noteSplitStep();
+    assertThat(replica(collection).isGraphOverloaded()).as("because of deletes").isFalse();
   }
 
   @Test

@@ -94,7 +94,13 @@ final class ChildBuilder {
    * @param isLate whether replay needs the cores
    */
   private record Parent(
-      ShardState state, Manifest place, BooleanSupplier isLate, BooleanSupplier isCancelled) {}
+      ShardState state, Manifest place, BooleanSupplier isLate, BooleanSupplier isCancelled) {
+    /** The same, cancelled also by another event. */
+    Parent until(BooleanSupplier event) {
+      return new Parent(
+          state, place, isLate, () -> event.getAsBoolean() || isCancelled.getAsBoolean());
+    }
+  }
 
   ChildBuilder(NodeParts node, Compactor compactor) {
     this.config = node.config();
@@ -301,12 +307,20 @@ final class ChildBuilder {
       long bytes = ShardCompaction.bytesOfCopy(source.state(), horizon) / parent.getChildrenCount();
       Runnable endLoan = node.retention().lend(place);
       try {
-        for (List<ShardPlacement> group : Lists.partition(toBuild(), atOnce(source, bytes))) {
+        // A crash may have left them, and an older release has other names for them.
+        ofParent.unfinishedChildren().forEach(ChildBuilder.this::discard);
+        int atOnce = atOnce(source, bytes);
+        for (List<ShardPlacement> group : Lists.partition(toBuild(), atOnce)) {
           if (memory.fits(parentId, bytes * group.size(), "split")) {
             SideBySide.run(
-                "split", group, child -> asJob(child, job -> write(source, horizon, child, job)));
+                "split",
+                group,
+                (child, hasFailed) ->
+                    asJob(child, job -> write(source.until(hasFailed), horizon, child, job)));
           }
         }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       } finally {
         endLoan.run();
       }
@@ -325,7 +339,9 @@ final class ChildBuilder {
                   .orElse(0)
               / parent.getChildrenCount();
       int count = Math.min(parent.getChildrenCount(), Runtime.getRuntime().availableProcessors());
-      while (count > 1 && !hasRoom(2 * (count * bytesOfChild + ofBuild))) {
+      // The nodes that share this memory hear of the split together.
+      int nodes = config.sharers().get().nodes();
+      while (count > 1 && !hasRoom(2L * nodes * (count * bytesOfChild + ofBuild))) {
         count--;
       }
       return count;
@@ -386,7 +402,8 @@ final class ChildBuilder {
         return false;
       }
       while (!Uninterruptibles.tryLockUninterruptibly(linking, INTERVAL)) {
-        if (job.isCancelled()) {
+        copy.followOriginal();
+        if (job.isCancelled() || source.isCancelled().getAsBoolean()) {
           return false;
         }
       }

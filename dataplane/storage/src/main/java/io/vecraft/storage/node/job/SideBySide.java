@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Does long work for a few items at once, each on a thread of its own. */
@@ -18,13 +20,14 @@ final class SideBySide {
    * It throws the first failure, with the others suppressed.
    *
    * @param items not empty; the calling thread takes the first
+   * @param work also gets whether the work on another item has failed, and should end then
    */
-  static <T> void run(String name, List<T> items, Consumer<T> work) {
+  static <T> void run(String name, List<T> items, BiConsumer<T, BooleanSupplier> work) {
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     Consumer<T> attempt =
         item -> {
           try {
-            work.accept(item);
+            work.accept(item, () -> !failures.isEmpty());
           } catch (RuntimeException | Error e) {
             failures.add(e);
           }

@@ -75,7 +75,14 @@ final class ReplicaTerms extends NodeTerms {
     long begun = registry.splitBegun(replica.shard());
     return begun != 0
         && isSplitAdvancing()
-        && replica.measure(state -> hasGrownMuch(state, begun) && growsFast(state)).orElse(false);
+        && replica
+            .measure(state -> getsVectors(state) && hasGrownMuch(state, begun) && growsFast(state))
+            .orElse(false);
+  }
+
+  /** Deletes and patches add rows too. They never wait, so other writes must not wait for them. */
+  private boolean getsVectors(ShardState state) {
+    return state.isGrowing() || replica.isGraphPostponed();
   }
 
   private boolean hasGrownMuch(ShardState state, long since) {

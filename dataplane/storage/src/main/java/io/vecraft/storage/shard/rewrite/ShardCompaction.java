@@ -470,6 +470,12 @@ public final class ShardCompaction implements AutoCloseable {
     return graphsToLink().stream().anyMatch(graph -> graph.linkSome(() -> {}));
   }
 
+  /** Lets a copy that waits for {@link #link} shrink, if the original has been stepped down. */
+  public void followOriginal() {
+    copier.followLayout();
+    releaseToFiles();
+  }
+
   private void releaseToFiles() {
     to.releasables().stream().filter(part -> part.releasableBytes() > 0).forEach(release);
   }
