@@ -64,6 +64,7 @@ class BulkImportTest {
   private StorageNode node;
   private Duration checkpointInterval = Duration.ofMinutes(1);
   private volatile long memory = 1L << 30;
+  private volatile long memoryOfSplit = memory;
 
   /** Until it is complete, the node's linkers cannot notice that a stream has ended. */
   private volatile CompletableFuture<Void> importGoesOn = CompletableFuture.completedFuture(null);
@@ -98,6 +99,7 @@ class BulkImportTest {
     } else if (Thread.currentThread().getName().startsWith("split")) {
       splitters.add(Thread.currentThread());
       splitGoesOn.join();
+      return List.of(new ResourceUse(Resource.MEMORY, 0, memoryOfSplit, memory));
     }
     return List.of(new ResourceUse(Resource.MEMORY, 0, memory, memory));
   }
@@ -278,8 +280,27 @@ class BulkImportTest {
     CollectionState collection = imported("docs");
     ShardReplica parent = replica(collection);
     finish(parent);
-    memory = 2 * ShardCompaction.bytesOfCopy(Inside.state(parent), parent.horizon());
+    memoryOfSplit = 2 * ShardCompaction.bytesOfCopy(Inside.state(parent), parent.horizon());
     assertThat(threadsThatSplit(collection)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, compact", "100, fast"})
+  void childrenGetNoCodesThatTheNodeWouldDropAgain(int copiesThatFit, String layout) {
+    memory = 64L << 30;
+    records = new GeneratedRecords(journal, 192);
+    var definition = CollectionDefinition.newBuilder().setName("docs").setDimension(192);
+    definition.setMetric("l2").setShards(1).setHnswM(16).setHnswEfConstruction(32);
+    CollectionState collection = journal.create(definition.setLayout("auto").build());
+    records.write(collection, 0, 2_400);
+    ShardReplica parent = replica(collection);
+    finish(parent);
+    assertThat(Inside.state(parent).vectors().layoutName()).isEqualTo("fast");
+    memoryOfSplit =
+        copiesThatFit * ShardCompaction.bytesOfCopy(Inside.state(parent), parent.horizon());
+    threadsThatSplit(collection);
+    ShardReader child = node.reader(new ShardId(collection.getId(), 1)).orElseThrow();
+    assertThat(Inside.state(child).vectors().layoutName()).isEqualTo(layout);
   }
 
   @Test

@@ -304,19 +304,22 @@ final class ChildBuilder {
       Manifest place = source.place();
       long safePoint = Math.max(place.safePoint(), source.state().compacted().stamp());
       Horizon horizon = Horizon.of(safePoint, place.stamp(), config.outcomeWindow());
-      long bytes = ShardCompaction.bytesOfCopy(source.state(), horizon) / parent.getChildrenCount();
+      var room = new SplitRoom(config, source.state(), horizon, parent.getChildrenCount());
       Runnable endLoan = node.retention().lend(place);
       try {
         // A crash may have left them, and an older release has other names for them.
         ofParent.unfinishedChildren().forEach(ChildBuilder.this::discard);
-        int atOnce = atOnce(source, bytes);
+        int atOnce = room.childrenAtOnce();
+        boolean isCompact = !room.holdsAllChildren();
         for (List<ShardPlacement> group : Lists.partition(toBuild(), atOnce)) {
-          if (memory.fits(parentId, bytes * group.size(), "split")) {
+          if (memory.fits(parentId, room.bytesOfChild() * group.size(), "split")) {
             SideBySide.run(
                 "split",
                 group,
                 (child, hasFailed) ->
-                    asJob(child, job -> write(source.until(hasFailed), horizon, child, job)));
+                    asJob(
+                        child,
+                        job -> write(source.until(hasFailed), horizon, isCompact, child, job)));
           }
         }
       } catch (IOException e) {
@@ -326,28 +329,8 @@ final class ChildBuilder {
       }
     }
 
-    /**
-     * How many children to copy at once. They must leave room for the build of a graph, and as much
-     * again for an import, or the node would step the parent down for the sake of speed.
-     */
-    private int atOnce(Parent source, long bytesOfChild) {
-      long ofBuild =
-          source.state().graphs().stream()
-                  .flatMap(graph -> graph.index().stream())
-                  .mapToLong(index -> index.builds().scratchBytes(index.size()))
-                  .max()
-                  .orElse(0)
-              / parent.getChildrenCount();
-      int count = Math.min(parent.getChildrenCount(), Runtime.getRuntime().availableProcessors());
-      // The nodes that share this memory hear of the split together.
-      int nodes = config.sharers().get().nodes();
-      while (count > 1 && !hasRoom(2L * nodes * (count * bytesOfChild + ofBuild))) {
-        count--;
-      }
-      return count;
-    }
-
-    private void write(Parent source, Horizon horizon, ShardPlacement child, Job job) {
+    private void write(
+        Parent source, Horizon horizon, boolean isCompact, ShardPlacement child, Job job) {
       ShardDirectory scratch = ofParent.forChild(id(child));
       CheckpointFiles files = node.opener().files(scratch);
       try (ShardCompaction copy =
@@ -358,6 +341,10 @@ final class ChildBuilder {
               source.place().stamp(),
               horizon,
               part -> store(files, part))) {
+        // Without a graph the child has no such codes yet.
+        if (isCompact && !source.state().awaitsEndOfImport()) {
+          copy.keepCompact();
+        }
         if (!fill(copy, source, job)) {
           return;
         }
@@ -409,16 +396,12 @@ final class ChildBuilder {
       }
       try (var work = SharedWork.urgent(() -> !source.isLate().getAsBoolean() && copy.linkSome())) {
         node.linkers().offer(Optional.of(work));
-        return copy.link(stop, ChildBuilder.this::hasRoom);
+        return copy.link(stop, bytes -> MemoryBudget.hasRoom(config.resources().get(), bytes));
       } finally {
         node.linkers().offer(Optional.empty());
         linking.unlock();
       }
     }
-  }
-
-  private boolean hasRoom(long bytes) {
-    return MemoryBudget.hasRoom(config.resources().get(), bytes);
   }
 
   private static void stepDown(ShardVectors graph) {

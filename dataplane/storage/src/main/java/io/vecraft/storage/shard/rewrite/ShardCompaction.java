@@ -318,6 +318,11 @@ public final class ShardCompaction implements AutoCloseable {
     bulk = Optional.of(terms);
   }
 
+  /** As {@link RowCopier#keepCompact}. Call it before {@link #copy}. */
+  public void keepCompact() {
+    copier.keepCompact();
+  }
+
   /** Leaves all vectors of the copy waiting for their graphs. Call it before {@link #copy}. */
   public void skipGraphs() {
     skipsGraphs = true;

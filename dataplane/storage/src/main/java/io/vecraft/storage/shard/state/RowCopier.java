@@ -27,6 +27,7 @@ public final class RowCopier {
   private long oldContext = -1;
   private long newContext;
   private long noContext = -1;
+  private boolean isCompact;
 
   /**
    * @param horizon a row that is copied from at or below it is the first version of its record
@@ -37,10 +38,15 @@ public final class RowCopier {
     this.horizon = horizon;
   }
 
+  /** Gives the copy the layout compact wherever the node chooses the layout. */
+  public void keepCompact() {
+    isCompact = true;
+  }
+
   /** A node that steps the shard down, perhaps because of this copy, needs the copy to shrink. */
   public void followLayout() {
-    to.vectors().follow(from.vectors());
-    to.named().follow(from.named(), to.shape());
+    to.vectors().follow(from.vectors(), isCompact);
+    to.named().follow(from.named(), to.shape(), isCompact);
     to.text().defineAs(from.text());
     if (from.payloads().mayShare()) {
       to.payloads().allowSharing();

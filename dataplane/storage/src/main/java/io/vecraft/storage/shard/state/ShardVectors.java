@@ -6,6 +6,7 @@ import io.vecraft.index.memory.Ordinals;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.index.vector.Layout;
 import io.vecraft.index.vector.LayoutSteps;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.VectorIndexConfig;
@@ -152,9 +153,14 @@ public final class ShardVectors implements AutoCloseable {
     }
   }
 
-  /** Keeps as much in memory as the vectors that these are a copy of. */
-  void follow(ShardVectors original) {
-    change(original.config());
+  /**
+   * Keeps as much in memory as the vectors that these are a copy of.
+   *
+   * @param isCompact whether to leave out the codes of neighbours, if the node has chosen them
+   */
+  void follow(ShardVectors original, boolean isCompact) {
+    VectorIndexConfig theirs = original.config();
+    change(isCompact && original.isAutomatic() ? theirs.with(Layout.COMPACT) : theirs);
     if (original.releasedCodeBytes() > 0) {
       index.ifPresent(VectorIndex::releaseCodes);
     }

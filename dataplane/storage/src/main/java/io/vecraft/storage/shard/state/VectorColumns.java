@@ -167,7 +167,7 @@ public final class VectorColumns implements AutoCloseable {
   }
 
   /** For the copy of a compaction: takes over the names and the layouts of the original. */
-  void follow(VectorColumns original, ShardShape shape) {
+  void follow(VectorColumns original, ShardShape shape, boolean isCompact) {
     List<VectorColumn> wanted = original.columns;
     dropIf(mine ->
         wanted.stream()
@@ -178,7 +178,7 @@ public final class VectorColumns implements AutoCloseable {
         add(VectorColumn.create(column.name(), column.shape(), shape, rows), shape);
       }
       Optional<ShardVectors> mine = find(column.name()).flatMap(VectorColumn::graph);
-      column.graph().ifPresent(graph -> mine.orElseThrow().follow(graph));
+      column.graph().ifPresent(graph -> mine.orElseThrow().follow(graph, isCompact));
     }
   }
 
