@@ -71,6 +71,13 @@ LARGE = Run("25 million", "millions_25", "--vectors 25000000 --faults")
 CLUSTER = Run("5 million, cluster", "millions_cluster", "--vectors 5000000 --cluster --faults")
 RUNS = (SMALL, SINGLE, SPLIT, LARGE, CLUSTER)
 
+#: Tests shared the machine with this run, so only its bytes are shown.
+SEARCHED = Run(
+    "6 million, searched",
+    "millions_searched",
+    "--vectors 6000000 --server split-records=5000000 --searches",
+)
+
 CPU = "cpu us a record"
 WRITTEN = "bytes written a record"
 
@@ -124,9 +131,11 @@ def ratios() -> str:
     # The peer was stopped after its last write, and its equal steps are only a part of its cost.
     steps = where(read(SPLIT.report)[PEER], {"what": "step"})
     to_peer = f"below {number(SPLIT.at_rest(CPU) / mean(step[CPU] for step in steps))}"
+    written = SEARCHED.at_rest("written : stay")
     filtered = SPLIT.figure("search of 1%", "cpu : that without a filter")
     first = SPLIT.figure("kill -9 at rest", "first : later")
     lines: list[Line] = [
+        [f"{SEARCHED.title}: bytes written to those that stay", written, "2"],
         ["6 million: processor time to that of 0.6.0", to_peer, "0.6"],
         ["6 million: a search with a filter of 1% to one without", filtered, "4"],
         ["6 million: the first hundred searches to later ones", first, "3"],

@@ -35,7 +35,10 @@ FOLDER_TITLES = {
 COMMANDS = {
     "million": "vecraft bench million --embeddings FILE"
     " --peers hnswlib,qdrant-edge-py,lancedb,LAUNCHER_OF_0.6.0",
-    **{run.report: f"vecraft bench million {run.options}" for run in millions.RUNS},
+    **{
+        run.report: f"vecraft bench million {run.options}"
+        for run in (*millions.RUNS, millions.SEARCHED)
+    },
     "slow_reads": "overload.py --rounds 0",
     "live": "vecraft bench live --postgres URL --embeddings FILE",
     "vanish": "failover --vanish --pause-ms 200 --rounds 5",
