@@ -20,7 +20,7 @@ final class StorageOptions {
       defaultValue = "60000",
       description =
           "How often what has changed is written to checkpoints; a restart replays what came"
-              + " later. An import makes it up to five times as long. Default: 60000.")
+              + " later. An import makes it up to six times as long. Default: 60000.")
   long checkpointIntervalMs = StandaloneConfig.CHECKPOINT_INTERVAL_DEFAULT.toMillis();
 
   @Option(
