@@ -69,7 +69,7 @@ class BulkImportTest {
   /** Until it is complete, the node's linkers cannot notice that a stream has ended. */
   private volatile CompletableFuture<Void> importGoesOn = CompletableFuture.completedFuture(null);
 
-  private volatile CompletableFuture<Void> splitGoesOn = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<Void> splitResumes = CompletableFuture.completedFuture(null);
 
   @BeforeEach
   void start() {
@@ -98,7 +98,7 @@ class BulkImportTest {
       importGoesOn.join();
     } else if (Thread.currentThread().getName().startsWith("split")) {
       splitters.add(Thread.currentThread());
-      splitGoesOn.join();
+      splitResumes.join();
       return List.of(new ResourceUse(Resource.MEMORY, 0, memoryOfSplit, memory));
     }
     return List.of(new ResourceUse(Resource.MEMORY, 0, memory, memory));
@@ -180,7 +180,7 @@ class BulkImportTest {
     ShardReplica replica = replica(collection);
     turn(replica);
     node.begin();
-    // A stall of the machine ends the import for a moment, so the test waits for an unbroken row.
+    // A stall of the machine ends the import for a moment, so the test waits for consecutive gaps.
     var stored = new TreeSet<Long>();
     await()
         .pollInterval(Duration.ofMillis(10))
@@ -254,11 +254,11 @@ class BulkImportTest {
         .hasSize(Math.min(2, Runtime.getRuntime().availableProcessors()));
   }
 
-  /** The split goes on when the node knows both children, or it might copy the first alone. */
+  /** The split continues when the node knows both children, or it might copy the first alone. */
   private Set<Thread> threadsThatSplit(CollectionState collection) {
     var children = List.of(new ShardId(collection.getId(), 1), new ShardId(collection.getId(), 2));
     try {
-      splitGoesOn = new CompletableFuture<>();
+      splitResumes = new CompletableFuture<>();
       node.begin();
       journal.beginSplit(collection, 0, 2);
       await()
@@ -266,7 +266,7 @@ class BulkImportTest {
           .until(
               () -> children.stream().allMatch(id -> node.supervisor().admits(id, JobKind.BUILD)));
     } finally {
-      splitGoesOn.complete(null);
+      splitResumes.complete(null);
     }
     for (ShardId child : children) {
       await().atMost(Duration.ofMinutes(1)).until(() -> node.reader(child).isPresent());
