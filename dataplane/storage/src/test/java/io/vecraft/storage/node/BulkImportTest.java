@@ -285,7 +285,7 @@ class BulkImportTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, compact", "100, fast"})
+  @CsvSource({"1, compact", "2, compact", "100, fast"})
   void childrenGetNoCodesThatTheNodeWouldDropAgain(int copiesThatFit, String layout) {
     memory = 64L << 30;
     records = new GeneratedRecords(journal, 192);

@@ -76,6 +76,7 @@ final class ChildBuilder {
   private final StorageConfig config;
   private final NodeParts node;
   private final Compactor compactor;
+  private final AutomaticLayouts layouts;
   private final ChildTurns turns;
 
   /** The splits that have failed lately, by their parents. The others do not wait for them. */
@@ -102,10 +103,11 @@ final class ChildBuilder {
     }
   }
 
-  ChildBuilder(NodeParts node, Compactor compactor) {
+  ChildBuilder(NodeParts node, Compactor compactor, AutomaticLayouts layouts) {
     this.config = node.config();
     this.node = node;
     this.compactor = compactor;
+    this.layouts = layouts;
     this.turns = new ChildTurns(config.name(), config.others());
   }
 
@@ -310,7 +312,7 @@ final class ChildBuilder {
         // A crash may have left them, and an older release has other names for them.
         ofParent.unfinishedChildren().forEach(ChildBuilder.this::discard);
         int atOnce = room.childrenAtOnce();
-        boolean isCompact = !room.holdsAllChildren();
+        boolean isCompact = !room.keepsLayoutOf(missing().size(), layouts.budget());
         for (List<ShardPlacement> group : Lists.partition(toBuild(), atOnce)) {
           if (memory.fits(parentId, room.bytesOfChild() * group.size(), "split")) {
             SideBySide.run(

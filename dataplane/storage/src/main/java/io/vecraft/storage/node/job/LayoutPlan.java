@@ -52,15 +52,24 @@ final class LayoutPlan {
    */
   static int[] of(List<Replica> replicas, long fixedBytes, long budget, long buildBytes) {
     var plan = new LayoutPlan(replicas, fixedBytes);
-    // A larger build would cost all other collections their speed, so it leaves a part to inserts.
-    double reserved = BUILD_MARGIN * Math.min(buildBytes, budget / 2);
-    double usable = Math.min(budget, (budget - reserved) / DOWN_ABOVE);
-    if (plan.total > DOWN_ABOVE * usable) {
+    double usable = usable(budget, buildBytes);
+    if (stepsDownAt(plan.total, budget, buildBytes)) {
       plan.stepDown(DOWN_ABOVE * usable);
     } else {
       plan.stepUp(UP_BELOW * usable);
     }
     return plan.steps;
+  }
+
+  /** Whether replicas that need so many bytes together would have to step down. */
+  static boolean stepsDownAt(long neededBytes, long budget, long buildBytes) {
+    return neededBytes > DOWN_ABOVE * usable(budget, buildBytes);
+  }
+
+  private static double usable(long budget, long buildBytes) {
+    // A larger build would cost all other collections their speed, so it leaves a part to inserts.
+    double reserved = BUILD_MARGIN * Math.min(buildBytes, budget / 2);
+    return Math.min(budget, (budget - reserved) / DOWN_ABOVE);
   }
 
   private void stepDown(double bytesMax) {

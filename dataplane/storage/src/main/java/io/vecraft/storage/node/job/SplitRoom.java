@@ -8,9 +8,6 @@ import io.vecraft.storage.shard.state.ShardState;
 
 /** What the free memory of a node allows a split. Its children are taken to be equally large. */
 final class SplitRoom {
-  /** An import adds up to an eighth to the parent, and as much to the children. */
-  private static final double WITH_IMPORT = 1.25;
-
   private final StorageConfig config;
   private final int children;
   private final long bytesOfChild;
@@ -47,11 +44,12 @@ final class SplitRoom {
   }
 
   /**
-   * Whether all children fit beside the parent in its layout. If not, the node would step the first
-   * child down right after its codes were written.
+   * Whether the node would keep so many further children in the layout of their parent. If not, it
+   * would step a child down right after its codes were written.
    */
-  boolean holdsAllChildren() {
-    return hasRoom((long) (WITH_IMPORT * children * bytesOfChild) + bytesOfBuild);
+  boolean keepsLayoutOf(int count, MemoryBudget budget) {
+    long needed = budget.needed() + count * bytesOfChild;
+    return !LayoutPlan.stepsDownAt(needed, budget.available(), bytesOfBuild);
   }
 
   private boolean hasRoom(long bytes) {

@@ -25,7 +25,8 @@ public final class Upkeep implements AutoCloseable {
     loops.addAll(checkpoints.loops());
     loops.add(new ErasureCleaner(node, compactor, checkpoints).loop());
     loops.addAll(
-        List.of(compactor.loop(), layouts.loop(), new ChildBuilder(node, compactor).loop()));
+        List.of(
+            compactor.loop(), layouts.loop(), new ChildBuilder(node, compactor, layouts).loop()));
   }
 
   public void start() {
