@@ -108,6 +108,7 @@ public final class LargeLoad {
               new Resources(servers),
               calls,
               new LargeRecords(embeddings, plan.vectors()),
+              patience(),
               problem -> {
                 problems.add(system + ": " + problem);
                 harness.line("problem: %s", problem);
@@ -163,6 +164,11 @@ public final class LargeLoad {
     } else if (plan.faults()) {
       part(session, "the delete", losses::deleteTenth);
     }
+  }
+
+  /** The longest wait is for the compaction, which grows with the vectors. */
+  private Duration patience() {
+    return Duration.ofHours(Math.ceilDiv(plan.vectors(), 5_000_000));
   }
 
   private void part(LargeSession session, String name, Runnable part) {

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 /**
  * The servers of a large load with their observers, and the steps that its parts share.
  *
+ * @param patience how long one wait may take before the run fails
  * @param problems takes what makes the run fail at its end
  */
 record LargeSession(
@@ -27,10 +28,10 @@ record LargeSession(
     Resources resources,
     LargeCalls calls,
     LargeRecords records,
+    Duration patience,
     Consumer<String> problems) {
   static final Duration POLL = Duration.ofMillis(250);
   static final Duration BETWEEN_SIGNS_OF_LIFE = Duration.ofSeconds(30);
-  private static final Duration PATIENCE = Duration.ofHours(1);
 
   /** Searches aim at 0.995. A sample of queries falls below this only if the graph is damaged. */
   private static final double RECALL_MIN = 0.99;
@@ -54,8 +55,9 @@ record LargeSession(
   void await(String what, Duration pause, BooleanSupplier condition) {
     long began = System.nanoTime();
     for (long shown = began; !condition.getAsBoolean(); Waits.sleep(pause)) {
-      if (System.nanoTime() - began > PATIENCE.toNanos()) {
-        throw new IllegalStateException("waited an hour for " + what);
+      if (System.nanoTime() - began > patience.toNanos()) {
+        throw new IllegalStateException(
+            "waited %d minutes for %s".formatted(patience.toMinutes(), what));
       }
       if (System.nanoTime() - shown > BETWEEN_SIGNS_OF_LIFE.toNanos()) {
         shown = System.nanoTime();
