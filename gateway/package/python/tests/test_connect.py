@@ -66,7 +66,8 @@ def test_a_server_outlives_a_killed_process_only_while_another_uses_it(tmp_path:
             assert server_of(tmp_path) == server
             with other_process(tmp_path, "second"):
                 pass
-            assert db.collection("docs").count() == 2
+            # Only a strong read is sure to see what another process has written since connect.
+            assert db.client.count("docs", consistency_level="strong") == 2
         assert is_served(tmp_path)
     until = time.monotonic() + 60
     while is_served(tmp_path):
