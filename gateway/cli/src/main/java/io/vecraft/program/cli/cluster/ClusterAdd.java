@@ -5,7 +5,6 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.local.LocalCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,7 +44,7 @@ final class ClusterAdd extends ClusterCommand.Action {
       out.line("%s is a spare, and ready once it has a place", name);
       return;
     }
-    cluster.awaitReady(name, Duration.ofMinutes(2));
+    cluster.awaitReady(name, ClusterCommand.START_PATIENCE);
     out.line("%s is ready", name);
   }
 
@@ -54,7 +53,7 @@ final class ClusterAdd extends ClusterCommand.Action {
     List<String> names = cluster.grow();
     cluster.start();
     for (String name : names) {
-      cluster.awaitReady(name, Duration.ofMinutes(2));
+      cluster.awaitReady(name, ClusterCommand.START_PATIENCE);
       out.line("%s is ready", name);
     }
   }

@@ -419,7 +419,7 @@ public final class ClusterCommand implements Runnable {
     void run(LocalCluster cluster, Output out) throws IOException {
       cluster.stop(name, Duration.ofMinutes(1));
       cluster.start(name);
-      cluster.awaitReady(name, Duration.ofMinutes(2));
+      cluster.awaitReady(name, START_PATIENCE);
       out.line("%s is ready", name);
     }
   }
