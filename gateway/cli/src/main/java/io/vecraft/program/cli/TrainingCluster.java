@@ -18,7 +18,22 @@ final class TrainingCluster {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(100);
   static final ClusterShape SHAPE =
-      new ClusterShape(1, 1, 1, 1, 1, 1, 300, 1, 0, "", 1_000, false, List.of(), List.of(), false);
+      new ClusterShape(
+          /* journals= */ 1,
+          /* storages= */ 1,
+          /* queries= */ 1,
+          /* gateways= */ 1,
+          /* controls= */ 1,
+          /* replicas= */ 1,
+          /* graceSeconds= */ 300,
+          /* dataPartitions= */ 1,
+          /* firstPort= */ 0,
+          /* heap= */ "",
+          /* electionTimeoutMs= */ 1_000,
+          /* namespaces= */ false,
+          /* models= */ List.of(),
+          /* qdrantPorts= */ List.of(),
+          /* compact= */ false);
 
   private static final Map<String, String> ENVIRONMENT =
       Map.of("VECRAFT_DRAIN_MS", "0", "VECRAFT_WARM_UP_S", "0");

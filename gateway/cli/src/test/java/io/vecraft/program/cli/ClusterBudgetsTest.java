@@ -79,7 +79,21 @@ class ClusterBudgetsTest {
         directory,
         Path.of(System.getenv().getOrDefault("VECRAFT_ETCD", "etcd")),
         new ClusterShape(
-            3, 1, 1, 1, 1, replicas, 300, 1, 0, "", 1_000, false, List.of(), List.of(), compact),
+            /* journals= */ 3,
+            /* storages= */ 1,
+            /* queries= */ 1,
+            /* gateways= */ 1,
+            /* controls= */ 1,
+            replicas,
+            /* graceSeconds= */ 300,
+            /* dataPartitions= */ 1,
+            /* firstPort= */ 0,
+            /* heap= */ "",
+            /* electionTimeoutMs= */ 1_000,
+            /* namespaces= */ false,
+            /* models= */ List.of(),
+            /* qdrantPorts= */ List.of(),
+            compact),
         endpoint -> {
           try (RestClient api = filled(endpoint, replicas)) {
             for (String[] row : budgets) {

@@ -76,11 +76,7 @@ public record RaftConfig(
     }
   }
 
-  /**
-   * The defaults: election timeout 1 to 2 s, entries of up to 4 MiB, 64 MiB or 4,096 of them
-   * pending, a checkpoint each 64 MiB or 20,000 entries, 1 GiB of log for those that lag, no
-   * reserve.
-   */
+  /** The defaults, without TLS. */
   public static RaftConfig defaults(
       RaftMember self, List<RaftMember> members, UUID clusterId, Path directory) {
     return new RaftConfig(
@@ -88,15 +84,15 @@ public record RaftConfig(
         members,
         clusterId,
         directory,
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(2),
-        4 << 20,
-        64L << 20,
-        4096,
-        64L << 20,
-        20_000,
-        1L << 30,
-        0,
+        /* electionTimeoutMin= */ Duration.ofSeconds(1),
+        /* electionTimeoutMax= */ Duration.ofSeconds(2),
+        /* entryBytes= */ 4 << 20,
+        /* pendingBytes= */ 64L << 20,
+        /* pendingEntries= */ 4096,
+        /* checkpointBytes= */ 64L << 20,
+        /* checkpointEntries= */ 20_000,
+        /* logBytes= */ 1L << 30,
+        /* reserveBytes= */ 0,
         Optional.empty());
   }
 

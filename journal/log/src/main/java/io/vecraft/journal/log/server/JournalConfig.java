@@ -58,13 +58,13 @@ public record JournalConfig(
     return new JournalConfig(
         directory,
         new Partitions(2),
-        64L << 20,
-        Duration.ofHours(24),
-        Duration.ofMinutes(30),
-        64L << 20,
+        /* segmentBytes= */ 64L << 20,
+        /* segmentAge= */ Duration.ofHours(24),
+        /* dedupWindow= */ Duration.ofMinutes(30),
+        /* dedupBytes= */ 64L << 20,
         JournalLimits.DEFAULTS,
-        Duration.ofHours(6),
-        false,
+        /* scrubEvery= */ Duration.ofHours(6),
+        /* acceptLoss= */ false,
         SpaceSettings.DEFAULTS);
   }
 
