@@ -154,7 +154,7 @@ def headline() -> Line:
     minutes = LARGE.figure("indexed", "indexed s") / 60
     search = number(LARGE.figure("search", "P50 ms"))
     return [
-        "25 million vectors of 128 dimensions are loaded",
+        "25 million generated vectors of 128 dimensions are loaded",
         f"they are indexed after {minutes:.0f} minutes, and a search takes {search} ms",
     ]
 
@@ -170,7 +170,7 @@ def _prediction(run: Run) -> Line:
     return [
         run.title,
         (run.vectors() * resident * replicas + PROCESS_BYTES * processes) / GIB,
-        "not recorded" if cached == "" else (rss - cached) * MIB / GIB,
+        (rss - cached) * MIB / GIB,
         run.vectors() * (stored * replicas + JOURNAL_BYTES * processes) / GIB,
         (run.at_rest("disk MiB") - run.at_rest("archive MiB")) * MIB / GIB,
     ]
