@@ -67,11 +67,12 @@ PEER = "LAUNCHER_OF_0.6.0"
 SPLIT = Run(
     "6 million", "millions_6", f"--vectors 6000000 --server split-records=5000000 --peers {PEER}"
 )
+ONE_SHARD = Run("10 million", "millions_10", "--vectors 10000000 --server split-records=0")
 LARGE = Run("25 million", "millions_25", "--vectors 25000000 --faults")
 CLUSTER = Run("5 million, cluster", "millions_cluster", "--vectors 5000000 --cluster --faults")
-RUNS = (SMALL, SINGLE, SPLIT, LARGE, CLUSTER)
+RUNS = (SMALL, SINGLE, SPLIT, ONE_SHARD, LARGE, CLUSTER)
 
-#: Tests shared the machine with this run, so only its bytes are shown.
+#: This run inserts its vectors one by one, so it does not stand among the bulk loads.
 SEARCHED = Run(
     "6 million, searched",
     "millions_searched",
