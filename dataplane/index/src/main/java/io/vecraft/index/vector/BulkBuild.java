@@ -352,6 +352,10 @@ final class BulkBuild {
 
   private void reviewIfDoubtful(Scratch scratch, int node) {
     GraphWalk walk = scratch.access.walk();
+    // A search that enters many nearly equal vectors finds only the nodes that these link to.
+    if (draft.bordersOnBlurred(node, scratch.links)) {
+      walk.shareFirstLink(scratch, node, cut, link -> draft.isNearBlurred(link, scratch.links));
+    }
     // Searches of a small graph rely on links between clusters, which only reviews add here.
     if (cut < Descent.CHECKED_SIZE_MIN
         || draft.isNearBlurred(node, scratch.links)

@@ -59,6 +59,14 @@ final class Draft implements AutoCloseable {
             || Arrays.stream(buffer, 0, lists.links(0, node, buffer)).anyMatch(this::isBlurred));
   }
 
+  /** Whether a node is sharp, and its nearest link is blurred. */
+  boolean bordersOnBlurred(int node, int[] buffer) {
+    return blurred.sum() > 0
+        && !isBlurred(node)
+        && lists.links(0, node, buffer) > 0
+        && isBlurred(buffer[0]);
+  }
+
   long blurredCount() {
     return blurred.sum();
   }

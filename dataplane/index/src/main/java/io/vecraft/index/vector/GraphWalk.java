@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * Walks and grows a {@link Graph} as described by Malkov and Yashunin, "Efficient and robust
@@ -198,6 +199,10 @@ final class GraphWalk {
 
   boolean hasFewLinksBack(Scratch scratch, int node) {
     return paths.hasFewLinksBack(scratch, node);
+  }
+
+  void shareFirstLink(Scratch scratch, int node, int size, IntPredicate spared) {
+    paths.shareFirstLink(scratch, node, size, spared);
   }
 
   /** Makes sure that level 0 leads from the entry to a node. */

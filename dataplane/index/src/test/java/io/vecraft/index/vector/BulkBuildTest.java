@@ -178,6 +178,18 @@ class BulkBuildTest {
     }
   }
 
+  /** With this seed, some vectors share no leaf with the 700 nearly equal ones nearest to them. */
+  @ParameterizedTest
+  @EnumSource(Layout.class)
+  void findsTheVectorsAroundManyNearlyEqualOnes(Layout layout) {
+    random.setSeed(352_631_306_312L);
+    VectorIndexConfig config = config(Metric.L2, Quantization.NONE, layout);
+    try (VectorIndex built = appended(config, draw(Data.NEARLY_EQUAL, 16_800))) {
+      assertThat(Linking.build(built)).isTrue();
+      assertThat(lost(built, 12)).isEmpty();
+    }
+  }
+
   /** A kill leaves the last checkpoint, so each step gets one. */
   @Test
   void afterEachStepSearchesAreRightAndACheckpointCanBeContinued() throws IOException {
