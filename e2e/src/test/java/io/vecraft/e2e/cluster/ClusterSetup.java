@@ -6,6 +6,7 @@ import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,7 +157,7 @@ public final class ClusterSetup {
     return LocalCluster.create(directory, shape, command, Program.etcd());
   }
 
-  /** Starts the cluster, runs the test, and kills the cluster. A failure prints the logs. */
+  /** Starts the cluster, runs the test, and kills the cluster. A failure keeps the logs. */
   public void run(Path directory, Step test) throws IOException {
     LocalCluster cluster = create(directory);
     try {
@@ -165,13 +166,22 @@ public final class ClusterSetup {
       awaitReady(cluster);
       test.run(cluster);
     } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
+      keepLogs(cluster);
       throw e;
     } finally {
       kill(cluster);
       cluster.down();
+    }
+  }
+
+  /** Prints the end of each log, and copies the whole, because JUnit deletes the directory. */
+  static void keepLogs(LocalCluster cluster) throws IOException {
+    Path kept = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "failed-cluster-");
+    for (LocalProcess process : cluster.processes()) {
+      if (Files.exists(process.log())) {
+        Path copy = Files.copy(process.log(), kept.resolve(process.log().getFileName()));
+        System.out.println("== " + copy + "\n" + cluster.logEnd(process.name()));
+      }
     }
   }
 

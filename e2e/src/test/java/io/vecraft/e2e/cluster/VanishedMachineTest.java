@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.vecraft.e2e.history.AgreeingReplicas;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.program.local.LocalCluster;
-import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -56,10 +55,7 @@ class VanishedMachineTest {
         ClusterSetup.awaitReady(machines.processes());
         vanishInTurn(machines);
       } catch (IOException | RuntimeException | Error e) {
-        for (LocalProcess process : machines.processes().processes()) {
-          System.out.println(
-              "== " + process.name() + "\n" + machines.processes().logEnd(process.name()));
-        }
+        ClusterSetup.keepLogs(machines.processes());
         throw e;
       }
     }
