@@ -66,6 +66,8 @@ WITH_PYTEST = ("python/client", "python/package", "applications", "arm", *DIVIDE
 
 # These modules run their other tests also without etcd.
 TAGGED_ETCD = ("journal/catalog", "gateway/cli", "operator/kubernetes")
+# Its load takes two cores, and it counts elections, which the load of other suites also causes.
+ON_IDLE_MACHINE = ("ClusterStormTest",)
 
 LINT = Suite("lint", Tier.CI)
 KUBERNETES = Suite("kubernetes", Tier.CI, (Need.ENGINE, Need.MINIO), Lane.CLUSTER)
@@ -162,7 +164,8 @@ def _end_to_end() -> Iterator[Suite]:
     for path in test_classes("e2e"):
         tags = _tags(path)
         if "etcd" in tags:
-            yield Suite(path.stem, _tier(tags), (Need.ETCD,), Lane.CLUSTER)
+            lane = Lane.ALONE if path.stem in ON_IDLE_MACHINE else Lane.CLUSTER
+            yield Suite(path.stem, _tier(tags), (Need.ETCD,), lane)
         else:
             yield Suite(path.stem, _tier(tags))
 
