@@ -352,13 +352,15 @@ final class BulkBuild {
 
   private void reviewIfDoubtful(Scratch scratch, int node) {
     GraphWalk walk = scratch.access.walk();
+    boolean isNearBlurred = draft.isNearBlurred(node, scratch.links);
+    int blurred = isNearBlurred ? Graph.NO_NODE : draft.blurredBehindLinks(node, scratch.links);
     // A search that enters many nearly equal vectors finds only the nodes that these link to.
-    if (draft.bordersOnBlurred(node, scratch.links)) {
-      walk.shareFirstLink(scratch, node, cut, link -> draft.isNearBlurred(link, scratch.links));
+    if (blurred != Graph.NO_NODE) {
+      walk.lead(scratch, blurred, node, cut);
     }
     // Searches of a small graph rely on links between clusters, which only reviews add here.
     if (cut < Descent.CHECKED_SIZE_MIN
-        || draft.isNearBlurred(node, scratch.links)
+        || isNearBlurred
         || draft.mayBeOutlier(node)
         || walk.hasFewLinksBack(scratch, node)) {
       walk.review(scratch, node, cut);

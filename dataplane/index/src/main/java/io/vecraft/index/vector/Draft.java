@@ -59,12 +59,16 @@ final class Draft implements AutoCloseable {
             || Arrays.stream(buffer, 0, lists.links(0, node, buffer)).anyMatch(this::isBlurred));
   }
 
-  /** Whether a node is sharp, and its nearest link is blurred. */
-  boolean bordersOnBlurred(int node, int[] buffer) {
-    return blurred.sum() > 0
-        && !isBlurred(node)
-        && lists.links(0, node, buffer) > 0
-        && isBlurred(buffer[0]);
+  /** A blurred node that is the nearest link of one of a node's links, or {@link Graph#NO_NODE}. */
+  int blurredBehindLinks(int node, int[] buffer) {
+    if (blurred.sum() > 0) {
+      for (int link : Arrays.copyOf(buffer, lists.links(0, node, buffer))) {
+        if (lists.links(0, link, buffer) > 0 && isBlurred(buffer[0])) {
+          return buffer[0];
+        }
+      }
+    }
+    return Graph.NO_NODE;
   }
 
   long blurredCount() {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 
 /**
  * Walks and grows a {@link Graph} as described by Malkov and Yashunin, "Efficient and robust
@@ -201,14 +200,10 @@ final class GraphWalk {
     return paths.hasFewLinksBack(scratch, node);
   }
 
-  void shareFirstLink(Scratch scratch, int node, int size, IntPredicate spared) {
-    paths.shareFirstLink(scratch, node, size, spared);
-  }
-
-  /** Makes sure that level 0 leads from the entry to a node. */
-  void leadTo(Scratch scratch, int node, int size) {
-    scratch.compareWith(node);
-    paths.ensure(scratch, 0, graph.entry(), node, size);
+  /** Makes sure that level 0 leads from one node to another. */
+  void lead(Scratch scratch, int from, int to, int size) {
+    scratch.compareWith(to);
+    paths.ensure(scratch, 0, from, to, size);
   }
 
   /**

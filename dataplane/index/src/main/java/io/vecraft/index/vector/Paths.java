@@ -2,7 +2,6 @@ package io.vecraft.index.vector;
 
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
-import java.util.function.IntPredicate;
 
 /**
  * Keeps a path to every node of a {@link Graph}. A full list drops links, and those to an outlier
@@ -154,26 +153,6 @@ final class Paths {
     if (nearest != first) {
       append(scratch, 0, nearest, node);
       append(scratch, 0, node, nearest);
-    }
-  }
-
-  /**
-   * Leads from a node's first link to those of its other links that have overlooked it, so that
-   * their own first link is farther. Changes the query of the scratch's scorer.
-   *
-   * @param spared links that need no such path, which would cost a walk each
-   */
-  void shareFirstLink(Scratch scratch, int node, int size, IntPredicate spared) {
-    int count = graph.links(0, node, scratch.links);
-    int[] links = Arrays.copyOf(scratch.links, count);
-    for (int i = 1; i < links.length; i++) {
-      if (!spared.test(links[i]) && graph.links(0, links[i], scratch.links) > 0) {
-        int own = scratch.links[0];
-        scratch.compareWith(links[i]);
-        if (scratch.scorer.score(links[0]) < scratch.scorer.score(own)) {
-          ensure(scratch, 0, links[0], links[i], size);
-        }
-      }
     }
   }
 

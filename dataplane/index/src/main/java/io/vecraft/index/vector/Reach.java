@@ -27,7 +27,7 @@ final class Reach implements AutoCloseable {
   void ensure(Scratch scratch, int node) {
     spreadFrom(graph.entry());
     if (!reached.get(node)) {
-      scratch.access.walk().leadTo(scratch, node, size);
+      scratch.access.walk().lead(scratch, graph.entry(), node, size);
       spreadFrom(node);
     }
   }

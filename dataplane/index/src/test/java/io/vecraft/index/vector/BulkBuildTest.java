@@ -178,11 +178,11 @@ class BulkBuildTest {
     }
   }
 
-  /** With this seed, some vectors share no leaf with the 700 nearly equal ones nearest to them. */
+  /** With these seeds, some vectors share no leaf with the 700 nearly equal ones next to them. */
   @ParameterizedTest
-  @EnumSource(Layout.class)
-  void findsTheVectorsAroundManyNearlyEqualOnes(Layout layout) {
-    random.setSeed(352_631_306_312L);
+  @CsvSource({"352631306312, FAST", "352631306312, COMPACT", "31, COMPACT"})
+  void findsTheVectorsAroundManyNearlyEqualOnes(long seed, Layout layout) {
+    random.setSeed(seed);
     VectorIndexConfig config = config(Metric.L2, Quantization.NONE, layout);
     try (VectorIndex built = appended(config, draw(Data.NEARLY_EQUAL, 16_800))) {
       assertThat(Linking.build(built)).isTrue();
