@@ -140,7 +140,7 @@ def test_a_database_whose_journal_was_cut_gets_a_full_backup(
     assert contents(restored) == expected
     past = restored.http.post(f"{DOCS}/vectors/count", json={"as_of": early})
     assert "snapshot_expired" in past.text
-    assert "full backup" in past.text
+    assert "the first moment that the restore of collection docs has kept" in past.text
     upsert(restored, "new")
     restored.stop()
 
