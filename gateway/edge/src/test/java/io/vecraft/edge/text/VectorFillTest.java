@@ -50,6 +50,9 @@ class VectorFillTest {
   private static final int ASKED_SECONDS = 40;
   private static final int STEPS_MAX = 1_000;
 
+  /** With this timeout, a silent call is overdue after 400 ms of real time. */
+  private static final long SHORT_CALL_MS = 6_000;
+
   // In place of a status, the service closes the connection, stays silent, or answers nonsense.
   private static final int CLOSES = -1;
   private static final int HANGS = -2;
@@ -62,6 +65,7 @@ class VectorFillTest {
   private volatile ToIntFunction<List<String>> status = _ -> 200;
   private long nanos;
   private HttpServer service;
+  private URI url;
   private SqliteMetaStore store;
   private EmbeddingProviders providers;
   private VectorFill fill;
@@ -71,7 +75,7 @@ class VectorFillTest {
     service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     service.createContext("/", this::answer);
     service.start();
-    URI url = URI.create("http://127.0.0.1:" + service.getAddress().getPort() + "/v1");
+    url = URI.create("http://127.0.0.1:" + service.getAddress().getPort() + "/v1");
     collection.addPlacementsBuilder();
     collection
         .getDefinitionBuilder()
@@ -85,9 +89,19 @@ class VectorFillTest {
         .setDimension(2)
         .setMetric("l2")
         .setPassages(true);
-    Limits limits =
-        Limits.defaults().with(Limit.EMBEDDING_TEXTS, 2).with(Limit.EMBEDDING_CALL_MS, 6_000);
     store = SqliteMetaStore.open(directory.resolve("meta"));
+    // An overdue call causes a probe, so the calls of a slow machine must not count as overdue.
+    openFill(Limit.EMBEDDING_CALL_MS.max());
+  }
+
+  private void noticeSilenceSoon() {
+    providers.close();
+    openFill(SHORT_CALL_MS);
+  }
+
+  private void openFill(long callMs) {
+    Limits limits =
+        Limits.defaults().with(Limit.EMBEDDING_TEXTS, 2).with(Limit.EMBEDDING_CALL_MS, callMs);
     providers =
         new EmbeddingProviders(
             limits.embeddingPolicy(List.of(url), Optional.empty()).withOneAttempt());
@@ -184,6 +198,9 @@ class VectorFillTest {
   @ParameterizedTest
   @ValueSource(ints = {CLOSES, HANGS, NONSENSE, 302, 400, 403, 404, 408, 500, 502, 503})
   void textsThatTheServiceFailsOnCauseNoPauseForOthers(int failure) {
+    if (failure == HANGS) {
+      noticeSilenceSoon();
+    }
     List<String> bad = List.of("a0", "a1", "a2", "a3");
     bad.forEach(id -> waiting.put(id, "bad " + id));
     IntStream.range(0, 5).forEach(i -> waiting.put("b" + i, "good " + i));
@@ -211,6 +228,7 @@ class VectorFillTest {
 
   @Test
   void aCallThatIsMerelyLateStillGivesItsVectors() throws IOException {
+    noticeSilenceSoon();
     IntStream.range(10, 50).forEach(i -> waiting.put("a" + i, "apple " + i));
     List<String> first = List.of("apple 10", "apple 11");
     status = texts -> texts.equals(first) ? HANGS : 200;
