@@ -21,6 +21,10 @@ public final class ClusterSetup {
 
   private static final int FREE_PORTS = 0;
 
+  /** CI uploads this directory after a failure. */
+  private static final Path LOGS_OF_SUITES =
+      Path.of("../target/suites").toAbsolutePath().normalize();
+
   private int journals = 1;
   private int storages = 1;
   private int queries = 1;
@@ -176,7 +180,8 @@ public final class ClusterSetup {
 
   /** Prints the end of each log, and copies the whole, because JUnit deletes the directory. */
   static void keepLogs(LocalCluster cluster) throws IOException {
-    Path kept = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "failed-cluster-");
+    Path kept =
+        Files.createTempDirectory(Files.createDirectories(LOGS_OF_SUITES), "failed-cluster-");
     for (LocalProcess process : cluster.processes()) {
       if (Files.exists(process.log())) {
         Path copy = Files.copy(process.log(), kept.resolve(process.log().getFileName()));
