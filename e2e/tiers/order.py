@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Sequence
 
 from budgets import budget
-from suites import HOME, Lane, Tier
+from suites import HOME, KUBERNETES, Lane, Tier
 from units import Unit
 
 COMMITS_MAX = 300
@@ -27,8 +27,9 @@ def in_order(chosen: Sequence[Unit]) -> list[Unit]:
         return len(changes)
 
     def rank(unit: Unit) -> tuple[bool, int, bool, int]:
-        # Kubernetes ends the core, so that its node does not idle until the further units begin.
-        turn = unit.suite.half == "kubernetes" if unit.core else age(unit)
+        # Kubernetes ends the core, and also --all, so that its node does not idle beside others.
+        on_node = unit.suite.target == KUBERNETES.target
+        turn = on_node if unit.core or unit.suite.lane is Lane.ALONE else age(unit)
         return not unit.core, turn, unit.suite.lane is not Lane.CLUSTER, -unit.cost_s
 
     return sorted(chosen, key=rank)

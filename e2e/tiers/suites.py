@@ -99,7 +99,7 @@ FROM_OUTSIDE = (
 
 def suites(tier: Tier) -> list[Suite]:
     listed = [*_modules(), *FROM_OUTSIDE, *_end_to_end()]
-    return [_with_needs_in(tier, suite) for suite in listed if suite.tier <= tier]
+    return [_in_tier(tier, suite) for suite in listed if suite.tier <= tier]
 
 
 def parts(suite: Suite) -> dict[str, Tier]:
@@ -140,11 +140,11 @@ def test_classes(module: str) -> list[Path]:
     return sorted(HOME.glob(f"{module}/src/test/**/*Test.java"))
 
 
-def _with_needs_in(tier: Tier, suite: Suite) -> Suite:
+def _in_tier(tier: Tier, suite: Suite) -> Suite:
     if suite.target == "kubernetes" and tier >= Tier.ALL:
-        return replace(
-            suite, needs=(*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
-        )
+        needs = (*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
+        # All containers together may get only the processor share of one unit, which starves Pods.
+        return replace(suite, needs=needs, lane=Lane.ALONE if tier is Tier.ALL else suite.lane)
     if suite.target == "launcher" and tier is Tier.ALL:
         more = (*STORES, Need.CURL, Need.TESSERACT, Need.POSTGRES)
         return replace(suite, needs=(*suite.needs, *more))
