@@ -1,7 +1,9 @@
 package io.vecraft.operator.engine;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.net.URI;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -23,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 public final class OpsPorts {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final long PATIENCE_S = 3;
+  private static final String READINESS_OF_JOURNAL = "/readyz?role=journal";
 
   private OpsPorts() {}
 
@@ -54,28 +58,38 @@ public final class OpsPorts {
 
   /** The same for the role journal alone. */
   public static Map<String, Map<String, String>> problemsOfJournal(List<Pod> pods) {
-    return problems(pods, "/readyz?role=journal");
+    return problems(pods, READINESS_OF_JOURNAL);
+  }
+
+  /** The names of the Pods whose journal nodes say that they work. */
+  public static Set<String> withWorkingJournal(List<Pod> pods) {
+    return Maps.filterValues(ask(pods, READINESS_OF_JOURNAL), one -> one.path("ready").asBoolean())
+        .keySet();
   }
 
   private static Map<String, Map<String, String>> problems(List<Pod> pods, String path) {
+    return new LinkedHashMap<>(Maps.transformValues(ask(pods, path), OpsPorts::problems));
+  }
+
+  private static Map<String, String> problems(JsonNode answer) {
+    var problems = new HashMap<String, String>();
+    answer.path("problems").forEachEntry((check, text) -> problems.put(check, text.asText()));
+    return problems;
+  }
+
+  private static Map<String, JsonNode> ask(List<Pod> pods, String path) {
     var asked = new LinkedHashMap<String, CompletableFuture<String>>();
     for (Pod pod : pods) {
       of(pod).ifPresent(port -> asked.put(pod.getMetadata().getName(), get(port, path)));
     }
-    var problems = new LinkedHashMap<String, Map<String, String>>();
-    asked.forEach((pod, answer) -> problems.put(pod, problems(answer.join())));
-    return problems;
+    return new LinkedHashMap<>(Maps.transformValues(asked, answer -> parse(answer.join())));
   }
 
-  private static Map<String, String> problems(String json) {
+  private static JsonNode parse(String json) {
     try {
-      var problems = new HashMap<String, String>();
-      JSON.readTree(json)
-          .path("problems")
-          .forEachEntry((check, text) -> problems.put(check, text.asText()));
-      return problems;
+      return JSON.readTree(json);
     } catch (JsonProcessingException _) {
-      return Map.of();
+      return JSON.missingNode();
     }
   }
 

@@ -28,6 +28,9 @@ public record PodState(String name, String revision, String image, Phase phase) 
   /** A process that ends right after its start runs shorter than this. */
   private static final Duration STABLE = Duration.ofSeconds(5);
 
+  /** After the start of a whole cluster, its gateways usually report within this time. */
+  private static final Duration OPENING = Duration.ofMinutes(2);
+
   /** Kubernetes reports a missing Secret as it reports a slow start, so only time tells. */
   private static final Duration CREATION = Duration.ofMinutes(2);
 
@@ -37,6 +40,8 @@ public record PodState(String name, String revision, String image, Phase phase) 
     READY,
     /** Its process runs, but is not ready. */
     RUNNING,
+    /** Its process runs, and has had too little time to become ready. */
+    OPENING,
     /** Its process runs, but the member of etcd beside it ends again and again. */
     SIDECAR_CRASHING,
     /** Its process has not run long enough to know whether it will. */
@@ -67,7 +72,7 @@ public record PodState(String name, String revision, String image, Phase phase) 
 
   /** Whether its process has started and keeps running. */
   public boolean runs() {
-    return phase == Phase.READY || phase == Phase.RUNNING;
+    return phase == Phase.READY || phase == Phase.RUNNING || phase == Phase.OPENING;
   }
 
   private static Phase phase(Pod pod, Instant now) {
@@ -88,9 +93,11 @@ public record PodState(String name, String revision, String image, Phase phase) 
       if (MemberPod.hasBrokenSidecar(pod)) {
         return Phase.SIDECAR_CRASHING;
       }
-      return Instant.parse(started.get()).plus(STABLE).isAfter(now)
-          ? Phase.STARTING
-          : Phase.RUNNING;
+      Instant since = Instant.parse(started.get());
+      if (since.plus(STABLE).isAfter(now)) {
+        return Phase.STARTING;
+      }
+      return since.plus(OPENING).isAfter(now) ? Phase.OPENING : Phase.RUNNING;
     }
     if (state.map(ContainerState::getTerminated).isPresent()) {
       return Phase.CRASHING;

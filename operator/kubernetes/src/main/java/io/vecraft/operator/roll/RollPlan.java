@@ -23,6 +23,8 @@ import java.util.Optional;
  *             needed.
  *         <li>It stays while the database works, and says that it needs the Pod for that ({@code
  *             node_may_stop}): a process votes and serves before it is ready.
+ *         <li>One that has just started stays behind every gate of the engine: it may already be
+ *             part of the only majority, which no gateway can report yet.
  *       </ul>
  *   <li>A ready Pod of an old revision is replaced when every gate is open: {@code
  *       every_pod_is_ready} in all sets, {@code new_image_works} with a ready Pod without data, and
@@ -33,7 +35,7 @@ import java.util.Optional;
  * So at most one ready Pod is unavailable at a time, and a bad image reaches no Pod with data.
  */
 public final class RollPlan {
-  /** The only gate of the engine that also holds a Pod which is not ready. */
+  /** The only gate of the engine that also holds a Pod which stays unready. */
   public static final String MAY_STOP = "node_may_stop";
 
   private static final String PODS = "every_pod_is_ready";
@@ -134,7 +136,7 @@ public final class RollPlan {
         ? Optional.of(new Wait("growth_is_done", "Pod " + pod.name() + " may be joining"))
         : gates.stream()
             .flatMap(gate -> gate.closed(pod.name()).stream())
-            .filter(wait -> wait.gate().equals(MAY_STOP))
+            .filter(wait -> pod.phase() == PodState.Phase.OPENING || wait.gate().equals(MAY_STOP))
             .findFirst();
   }
 

@@ -237,6 +237,22 @@ class RollPlanTest {
   }
 
   @Test
+  void whileNoGatewayReportsOnlyAPodThatHasJustStartedStays() {
+    Function<Phase, Decision> besideAVoter =
+        phase ->
+            RollPlan.of(
+                List.of(set("j", 2, pod("j-0", "old", phase), pod("j-1", "old", Phase.RUNNING))),
+                List.of(gate(Optional.of("the gateways do not report"))),
+                false);
+    assertReplaces(besideAVoter.apply(Phase.STARTING), "j-0");
+    assertReplaces(besideAVoter.apply(Phase.OPENING), "j-1");
+
+    SetState opening = set("j", 1, pod("j-0", "old", Phase.OPENING));
+    assertWaits(RollPlan.of(List.of(opening), List.of(gate(Optional.of("none"))), false), "engine");
+    assertReplaces(plan(opening), "j-0");
+  }
+
+  @Test
   void aClosedGateIsNamed() {
     assertThat(
             RollPlan.of(

@@ -248,7 +248,7 @@ final class Operator implements AutoCloseable {
     }
     return Optional.of(
             world.journal.isReady(pod)
-                ? new Answer(200, "{}")
+                ? new Answer(200, "{\"ready\":true}")
                 : new Answer(503, "{\"problems\":{\"journal\":\"no leader\"}}"))
         .filter(_ -> "role=journal".equals(asked.getQuery()));
   }

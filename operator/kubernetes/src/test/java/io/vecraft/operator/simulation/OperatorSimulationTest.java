@@ -163,6 +163,30 @@ class OperatorSimulationTest {
   }
 
   @Test
+  void aVoterThatHasJustStartedStaysUntilTheGatewaysReport() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Action.CutOff(1),
+        new Reapply(Map.of(), List.of()),
+        new Wait(1),
+        new Commit(Map.of(MEMORY, "3Gi")),
+        new Wait(2));
+  }
+
+  @Test
+  void aVoterStaysWhileALongReplayKeepsTheGatewaysFromReporting() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Action.Slow(World.Work.SHARD_REPLAY),
+        new Action.CutOff(1),
+        new Reapply(Map.of(), List.of()),
+        new Wait(3),
+        new Action.WithoutOperator(10),
+        new Commit(Map.of(MEMORY, "3Gi")),
+        new Wait(2));
+  }
+
+  @Test
   void aBudgetDoesNotGrowBeforeItsSet() {
     keepsTheRules(
         WITH_THREE_MEMBERS,

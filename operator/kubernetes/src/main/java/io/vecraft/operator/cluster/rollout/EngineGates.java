@@ -1,16 +1,23 @@
 package io.vecraft.operator.cluster.rollout;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Health;
+import io.vecraft.operator.engine.OpsPorts;
 import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Gate;
 import io.vecraft.operator.roll.RollPlan.Wait;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The gates of a rollout that the database closes. */
@@ -48,14 +55,34 @@ final class EngineGates {
             .map(why -> new Wait("storage_has_caught_up", why));
   }
 
+  /**
+   * Asks the nodes of the journal where the gateways see no leader or do not report, because the
+   * journal may work before any of its Pods is ready.
+   *
+   * @param size the number of nodes that the journal should have
+   */
+  static Gate withJournal(Gate gateways, List<Pod> journal, int size) {
+    Supplier<Set<String>> working = Suppliers.memoize(() -> OpsPorts.withWorkingJournal(journal));
+    Predicate<String> isNeeded =
+        pod -> size > 2 && working.get().contains(pod) && 2 * (working.get().size() - 1) <= size;
+    return pod ->
+        gateways
+            .closed(pod)
+            .map(wait ->
+                wait.gate().equals(LEADER) && isNeeded.test(pod)
+                    ? needed(pod, "the journal has no majority")
+                    : wait);
+  }
+
+  private static Wait needed(String pod, String why) {
+    return new Wait(RollPlan.MAY_STOP, "without Pod " + pod + ", " + why);
+  }
+
   /** A gateway that is cut off reports the working nodes as down, and so as free to stop. */
   private static Gate of(Health health) {
     return health
         .withoutLeader()
         .map(problem -> closed(problem.message()))
-        .orElse(pod ->
-            health
-                .obstacle(pod)
-                .map(why -> new Wait(RollPlan.MAY_STOP, "without Pod " + pod + ", " + why)));
+        .orElse(pod -> health.obstacle(pod).map(why -> needed(pod, why)));
   }
 }

@@ -90,7 +90,9 @@ public final class RollStep {
       return held.isEmpty() ? new RollPlan.Settled() : RollPlan.untried(cluster.getSpec().image());
     }
     Map<String, Pod> pods = new HashMap<>();
-    Decision decision = RollPlan.of(live(pods), gates(), shape.growing() || shape.etcd().growing());
+    List<SetState> states = live(pods);
+    Decision decision =
+        RollPlan.of(states, gates(states, pods), shape.growing() || shape.etcd().growing());
     if (decision instanceof RollPlan.Replace(var name, var reason)) {
       Pod pod = pods.get(name);
       if (pod != null && pod.getMetadata().getDeletionTimestamp() == null) {
@@ -145,9 +147,16 @@ public final class RollStep {
   }
 
   /** The gateways are asked at most once, and only if a running Pod would be replaced. */
-  private List<RollPlan.Gate> gates() {
+  private List<RollPlan.Gate> gates(List<SetState> states, Map<String, Pod> pods) {
     Supplier<RollPlan.Gate> engine = Suppliers.memoize(this::ask);
-    return List.of(pod -> engine.get().closed(pod));
+    RollPlan.Gate gateways = pod -> engine.get().closed(pod);
+    for (SetState set : states) {
+      if (set.name().equals(names.of(Component.JOURNAL))) {
+        List<Pod> journal = set.pods().stream().map(pod -> pods.get(pod.name())).toList();
+        return List.of(EngineGates.withJournal(gateways, journal, set.replicas()));
+      }
+    }
+    return List.of(gateways);
   }
 
   private RollPlan.Gate ask() {
