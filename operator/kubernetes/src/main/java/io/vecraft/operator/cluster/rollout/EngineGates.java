@@ -1,22 +1,20 @@
 package io.vecraft.operator.cluster.rollout;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Suppliers;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Health;
-import io.vecraft.operator.engine.OpsPorts;
+import io.vecraft.operator.roll.PodState.Phase;
 import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Gate;
 import io.vecraft.operator.roll.RollPlan.Wait;
-import java.util.List;
+import io.vecraft.operator.roll.SetState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -59,19 +57,29 @@ final class EngineGates {
    * Asks the nodes of the journal where the gateways see no leader or do not report, because the
    * journal may work before any of its Pods is ready.
    *
-   * @param size the number of nodes that the journal should have
+   * @param working the Pods whose journal nodes say that they work
    */
-  static Gate withJournal(Gate gateways, List<Pod> journal, int size) {
-    Supplier<Set<String>> working = Suppliers.memoize(() -> OpsPorts.withWorkingJournal(journal));
-    Predicate<String> isNeeded =
-        pod -> size > 2 && working.get().contains(pod) && 2 * (working.get().size() - 1) <= size;
+  static Gate withJournal(Gate gateways, SetState journal, Supplier<Set<String>> working) {
     return pod ->
         gateways
             .closed(pod)
             .map(wait ->
-                wait.gate().equals(LEADER) && isNeeded.test(pod)
-                    ? needed(pod, "the journal has no majority")
+                wait.gate().equals(LEADER) && isNeeded(pod, journal, working)
+                    ? needed(
+                        pod,
+                        "the journal has no majority: only %s work, and %s"
+                            .formatted(
+                                String.join(", ", new TreeSet<>(working.get())), wait.reason()))
                     : wait);
+  }
+
+  /** A Pod with a crashing etcd may go, because new Pods cannot start until most etcds run. */
+  private static boolean isNeeded(String pod, SetState journal, Supplier<Set<String>> working) {
+    return journal.replicas() > 2
+        && journal.pods().stream()
+            .anyMatch(one -> one.name().equals(pod) && one.phase() != Phase.SIDECAR_CRASHING)
+        && working.get().contains(pod)
+        && 2 * (working.get().size() - 1) <= journal.replicas();
   }
 
   private static Wait needed(String pod, String why) {

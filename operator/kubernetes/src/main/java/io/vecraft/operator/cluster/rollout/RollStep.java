@@ -16,6 +16,7 @@ import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Gateways;
+import io.vecraft.operator.engine.OpsPorts;
 import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Decision;
 import io.vecraft.operator.roll.SetState;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,7 +155,9 @@ public final class RollStep {
     for (SetState set : states) {
       if (set.name().equals(names.of(Component.JOURNAL))) {
         List<Pod> journal = set.pods().stream().map(pod -> pods.get(pod.name())).toList();
-        return List.of(EngineGates.withJournal(gateways, journal, set.replicas()));
+        Supplier<Set<String>> working =
+            Suppliers.memoize(() -> OpsPorts.withWorkingJournal(journal));
+        return List.of(EngineGates.withJournal(gateways, set, working));
       }
     }
     return List.of(gateways);
