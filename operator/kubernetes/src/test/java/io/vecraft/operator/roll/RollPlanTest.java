@@ -237,7 +237,7 @@ class RollPlanTest {
   }
 
   @Test
-  void whileNoGatewayReportsOnlyAPodThatHasJustStartedStays() {
+  void aPodThatHasJustStartedStaysBehindAnyClosedGate() {
     Function<Phase, Decision> besideAVoter =
         phase ->
             RollPlan.of(
