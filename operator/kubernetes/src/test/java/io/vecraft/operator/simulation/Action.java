@@ -258,6 +258,14 @@ sealed interface Action {
     }
   }
 
+  /** The gateways answer as those of release 0.6.0 do. */
+  record EarlierGateways() implements Action {
+    @Override
+    public void run(Run run) {
+      run.world.hasEarlierGateways = true;
+    }
+  }
+
   record EndFaults() implements Action {
     @Override
     public void run(Run run) {

@@ -15,7 +15,9 @@ record GatewayApi(World world) {
 
   Answer answer(String method, String path, boolean isForced) {
     if (path.equals("/v1/health")) {
-      return ok(new Health(world).report());
+      return world.hasEarlierGateways
+          ? error(404, "not_found", "")
+          : ok(new Health(world).report());
     }
 
     if (!world.journal.works()) {

@@ -187,6 +187,28 @@ class OperatorSimulationTest {
   }
 
   @Test
+  void aVoterStaysAlthoughEarlierGatewaysDoNotSayThatAnotherIsCutOff() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Action.EarlierGateways(),
+        new Commit(SEPARATE),
+        new Action.CutOff(1),
+        new Action.Settle());
+  }
+
+  @Test
+  void aVoterThatIsNotReadyStaysAlthoughEarlierGatewaysSeeLeaders() {
+    keepsTheRules(
+        Map.of(REPLICAS, "3"),
+        new Action.EarlierGateways(),
+        new Commit(Map.of(MEMORY, "3Gi")),
+        new Wait(2),
+        loseVolume("journal", 0),
+        new Revert(),
+        new Wait(2));
+  }
+
+  @Test
   void aBudgetDoesNotGrowBeforeItsSet() {
     keepsTheRules(
         WITH_THREE_MEMBERS,

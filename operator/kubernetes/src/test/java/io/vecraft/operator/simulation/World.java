@@ -53,6 +53,9 @@ final class World {
   /** A finding becomes more severe once it has lasted. */
   Report lastHealth = Report.NONE;
 
+  /** Whether the gateways are of release 0.6.0, which has no report of health. */
+  boolean hasEarlierGateways;
+
   /** Whether the operator follows a manifest that stops the cluster. */
   boolean isStopping;
 

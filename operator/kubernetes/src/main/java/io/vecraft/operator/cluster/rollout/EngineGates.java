@@ -6,7 +6,7 @@ import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Health;
-import io.vecraft.operator.roll.PodState.Phase;
+import io.vecraft.operator.roll.PodState;
 import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Gate;
 import io.vecraft.operator.roll.RollPlan.Wait;
@@ -14,7 +14,6 @@ import io.vecraft.operator.roll.SetState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -22,11 +21,27 @@ import java.util.stream.Stream;
 final class EngineGates {
   private static final String LEADER = "every_partition_has_a_leader";
 
-  private EngineGates() {}
+  private final Optional<SetState> journal;
+  private final Supplier<Set<String>> working;
+
+  /**
+   * The nodes of the journal are asked unless a report of health says which Pods may stop, because
+   * the readiness of a Pod does not show whether its node votes.
+   *
+   * @param journal the set of the journal, if it exists
+   * @param working the Pods whose journal nodes say that they work
+   */
+  EngineGates(Optional<SetState> journal, Supplier<Set<String>> working) {
+    this.journal = journal;
+    this.working = working;
+  }
 
   /** Closed for all Pods. */
-  static Gate closed(String why) {
-    return _ -> Optional.of(new Wait(LEADER, why));
+  Gate closed(String why) {
+    return pod ->
+        forMajority(pod)
+            .map(wait -> new Wait(wait.gate(), wait.reason() + ", and " + why))
+            .or(() -> Optional.of(new Wait(LEADER, why)));
   }
 
   /**
@@ -35,7 +50,7 @@ final class EngineGates {
    * @param nodes the storage nodes of each pool, for a release without a report of health
    * @param usual the replicas of a shard, likewise
    */
-  static Gate ask(Gateway gateway, Map<String, Integer> nodes, int usual) throws GatewayException {
+  Gate ask(Gateway gateway, Map<String, Integer> nodes, int usual) throws GatewayException {
     Optional<Health> health = gateway.health();
     if (health.isPresent()) {
       return of(health.get());
@@ -46,40 +61,40 @@ final class EngineGates {
       return closed(leaderless.get());
     }
     JsonNode collections = gateway.list();
-    return pod ->
-        Stream.of(pod, ClusterNames.storageNodeIn(pod))
-            .flatMap(node -> CaughtUp.problem(node, partitions, collections, nodes, usual).stream())
-            .findFirst()
-            .map(why -> new Wait("storage_has_caught_up", why));
+    Gate caughtUp =
+        pod ->
+            Stream.of(pod, ClusterNames.storageNodeIn(pod))
+                .flatMap(
+                    node -> CaughtUp.problem(node, partitions, collections, nodes, usual).stream())
+                .findFirst()
+                .map(why -> new Wait("storage_has_caught_up", why));
+    return pod -> forMajority(pod).or(() -> caughtUp.closed(pod));
   }
 
-  /**
-   * Asks the nodes of the journal where the gateways see no leader or do not report, because the
-   * journal may work before any of its Pods is ready.
-   *
-   * @param working the Pods whose journal nodes say that they work
-   */
-  static Gate withJournal(Gate gateways, SetState journal, Supplier<Set<String>> working) {
-    return pod ->
-        gateways
-            .closed(pod)
-            .map(wait ->
-                wait.gate().equals(LEADER) && isNeeded(pod, journal, working)
-                    ? needed(
-                        pod,
-                        "the journal has no majority: only %s work, and %s"
-                            .formatted(
-                                String.join(", ", new TreeSet<>(working.get())), wait.reason()))
-                    : wait);
+  private Optional<Wait> forMajority(String pod) {
+    return journal
+        .filter(set -> set.replicas() > 2)
+        .filter(set -> set.pods().stream().anyMatch(one -> one.name().equals(pod) && mayVote(one)))
+        .flatMap(set -> {
+          long others = working.get().stream().filter(one -> !one.equals(pod)).count();
+          return 2 * others > set.replicas()
+              ? Optional.empty()
+              : Optional.of(
+                  needed(
+                      pod,
+                      "the journal has no majority: %d of its %d nodes would work"
+                          .formatted(others, set.replicas())));
+        });
   }
 
-  /** A Pod with a crashing etcd may go, because new Pods cannot start until most etcds run. */
-  private static boolean isNeeded(String pod, SetState journal, Supplier<Set<String>> working) {
-    return journal.replicas() > 2
-        && journal.pods().stream()
-            .anyMatch(one -> one.name().equals(pod) && one.phase() != Phase.SIDECAR_CRASHING)
-        && working.get().contains(pod)
-        && 2 * (working.get().size() - 1) <= journal.replicas();
+  private boolean mayVote(PodState pod) {
+    return switch (pod.phase()) {
+      // A new process votes before it has caught up and says that it works.
+      case OPENING -> true;
+      // New Pods cannot start until most members of etcd run, so this Pod must be able to go.
+      case SIDECAR_CRASHING -> false;
+      default -> working.get().contains(pod.name());
+    };
   }
 
   private static Wait needed(String pod, String why) {
@@ -87,7 +102,7 @@ final class EngineGates {
   }
 
   /** A gateway that is cut off reports the working nodes as down, and so as free to stop. */
-  private static Gate of(Health health) {
+  private Gate of(Health health) {
     return health
         .withoutLeader()
         .map(problem -> closed(problem.message()))

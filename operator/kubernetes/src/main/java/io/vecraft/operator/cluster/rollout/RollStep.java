@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,20 +149,20 @@ public final class RollStep {
 
   /** The gateways are asked at most once, and only if a running Pod would be replaced. */
   private List<RollPlan.Gate> gates(List<SetState> states, Map<String, Pod> pods) {
-    Supplier<RollPlan.Gate> engine = Suppliers.memoize(this::ask);
-    RollPlan.Gate gateways = pod -> engine.get().closed(pod);
-    for (SetState set : states) {
-      if (set.name().equals(names.of(Component.JOURNAL))) {
-        List<Pod> journal = set.pods().stream().map(pod -> pods.get(pod.name())).toList();
-        Supplier<Set<String>> working =
-            Suppliers.memoize(() -> OpsPorts.withWorkingJournal(journal));
-        return List.of(EngineGates.withJournal(gateways, set, working));
-      }
-    }
-    return List.of(gateways);
+    Optional<SetState> journal =
+        states.stream().filter(set -> set.name().equals(names.of(Component.JOURNAL))).findFirst();
+    List<Pod> members =
+        journal.stream()
+            .flatMap(set -> set.pods().stream())
+            .map(pod -> pods.get(pod.name()))
+            .toList();
+    var gates =
+        new EngineGates(journal, Suppliers.memoize(() -> OpsPorts.withWorkingJournal(members)));
+    Supplier<RollPlan.Gate> engine = Suppliers.memoize(() -> ask(gates));
+    return List.of(pod -> engine.get().closed(pod));
   }
 
-  private RollPlan.Gate ask() {
+  private RollPlan.Gate ask(EngineGates gates) {
     Map<String, Integer> nodes = new HashMap<>();
     storage.forEach(set ->
         nodes.put(
@@ -175,10 +174,10 @@ public final class RollStep {
       Optional<Gateway> gateway =
           Gateways.of(client, cluster, "kubernetes/" + names.namespace() + "/" + names.cluster());
       return gateway.isEmpty()
-          ? EngineGates.closed("the cluster has no gateways yet")
-          : EngineGates.ask(gateway.get(), nodes, cluster.getSpec().control().shardReplicas());
+          ? gates.closed("the cluster has no gateways yet")
+          : gates.ask(gateway.get(), nodes, cluster.getSpec().control().shardReplicas());
     } catch (GatewayException e) {
-      return EngineGates.closed("the gateways do not report: " + e.getMessage());
+      return gates.closed("the gateways do not report: " + e.getMessage());
     }
   }
 }

@@ -23,8 +23,8 @@ class RolloutWithoutGatewaysTest {
     var journal =
         new SetState("j", 3, Optional.of("new"), "image", ImageTrial.READY, pods, Optional.empty());
     RollPlan.Gate gate =
-        EngineGates.withJournal(
-            EngineGates.closed("no gateway reports"), journal, () -> Set.of("j-0", "j-1"));
+        new EngineGates(Optional.of(journal), () -> Set.of("j-0", "j-1"))
+            .closed("no gateway reports");
     return RollPlan.of(List.of(journal), List.of(gate), false);
   }
 
@@ -34,7 +34,7 @@ class RolloutWithoutGatewaysTest {
         .isEqualTo(
             new RollPlan.Wait(
                 "node_may_stop",
-                "without Pod j-1, the journal has no majority: only j-0, j-1 work, and no gateway reports"));
+                "without Pod j-1, the journal has no majority: 1 of its 3 nodes would work, and no gateway reports"));
   }
 
   @Test
