@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -61,10 +60,11 @@ public final class OpsPorts {
     return problems(pods, READINESS_OF_JOURNAL);
   }
 
-  /** The names of the Pods whose journal nodes say that they work. */
-  public static Set<String> withWorkingJournal(List<Pod> pods) {
-    return Maps.filterValues(ask(pods, READINESS_OF_JOURNAL), one -> one.path("ready").asBoolean())
-        .keySet();
+  /** Whether the journal node of each Pod says that it works. Silent Pods are left out. */
+  public static Map<String, Boolean> workOfJournal(List<Pod> pods) {
+    return Maps.transformValues(
+        Maps.filterValues(ask(pods, READINESS_OF_JOURNAL), answer -> answer.has("ready")),
+        answer -> answer.path("ready").asBoolean());
   }
 
   private static Map<String, Map<String, String>> problems(List<Pod> pods, String path) {

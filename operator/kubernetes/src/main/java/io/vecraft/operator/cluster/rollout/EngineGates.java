@@ -1,19 +1,20 @@
 package io.vecraft.operator.cluster.rollout;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.engine.CaughtUp;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Health;
 import io.vecraft.operator.roll.PodState;
+import io.vecraft.operator.roll.PodState.Phase;
 import io.vecraft.operator.roll.RollPlan;
 import io.vecraft.operator.roll.RollPlan.Gate;
 import io.vecraft.operator.roll.RollPlan.Wait;
 import io.vecraft.operator.roll.SetState;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -22,18 +23,18 @@ final class EngineGates {
   private static final String LEADER = "every_partition_has_a_leader";
 
   private final Optional<SetState> journal;
-  private final Supplier<Set<String>> working;
+  private final Supplier<Map<String, Boolean>> works;
 
   /**
    * The nodes of the journal are asked unless a report of health says which Pods may stop, because
    * the readiness of a Pod does not show whether its node votes.
    *
    * @param journal the set of the journal, if it exists
-   * @param working the Pods whose journal nodes say that they work
+   * @param works for each Pod that answers, whether its journal node works
    */
-  EngineGates(Optional<SetState> journal, Supplier<Set<String>> working) {
+  EngineGates(Optional<SetState> journal, Supplier<Map<String, Boolean>> works) {
     this.journal = journal;
-    this.working = working;
+    this.works = works;
   }
 
   /** Closed for all Pods. */
@@ -74,9 +75,12 @@ final class EngineGates {
   private Optional<Wait> forMajority(String pod) {
     return journal
         .filter(set -> set.replicas() > 2)
-        .filter(set -> set.pods().stream().anyMatch(one -> one.name().equals(pod) && mayVote(one)))
+        .filter(
+            set -> set.pods().stream().anyMatch(one -> one.name().equals(pod) && mayVote(one, set)))
         .flatMap(set -> {
-          long others = working.get().stream().filter(one -> !one.equals(pod)).count();
+          int others =
+              Maps.filterEntries(works.get(), one -> one.getValue() && !one.getKey().equals(pod))
+                  .size();
           return 2 * others > set.replicas()
               ? Optional.empty()
               : Optional.of(
@@ -87,14 +91,18 @@ final class EngineGates {
         });
   }
 
-  private boolean mayVote(PodState pod) {
-    return switch (pod.phase()) {
-      // A new process votes before it has caught up and says that it works.
-      case OPENING -> true;
-      // New Pods cannot start until most members of etcd run, so this Pod must be able to go.
-      case SIDECAR_CRASHING -> false;
-      default -> working.get().contains(pod.name());
-    };
+  private boolean mayVote(PodState pod, SetState set) {
+    // A new process votes before it has caught up and says that it works.
+    if (pod.phase() == Phase.OPENING) {
+      return true;
+    }
+    // New Pods cannot start until most members of etcd run, so that repair comes first.
+    if (pod.phase() == Phase.SIDECAR_CRASHING
+        && 2 * set.pods().stream().filter(PodState::runs).count() <= set.replicas()) {
+      return false;
+    }
+    // A silent node may be the one that gives another its majority.
+    return works.get().getOrDefault(pod.name(), works.get().containsValue(true));
   }
 
   private static Wait needed(String pod, String why) {

@@ -156,8 +156,7 @@ public final class RollStep {
             .flatMap(set -> set.pods().stream())
             .map(pod -> pods.get(pod.name()))
             .toList();
-    var gates =
-        new EngineGates(journal, Suppliers.memoize(() -> OpsPorts.withWorkingJournal(members)));
+    var gates = new EngineGates(journal, Suppliers.memoize(() -> OpsPorts.workOfJournal(members)));
     Supplier<RollPlan.Gate> engine = Suppliers.memoize(() -> ask(gates));
     return List.of(pod -> engine.get().closed(pod));
   }
