@@ -351,13 +351,13 @@ def test_clusters_run_one_at_a_time(checkout: Checkout) -> None:
     checkout.run("--only", "OneTest", "OtherTest", code=0)
 
 
-def test_in_all_kubernetes_runs_last_and_alone(checkout: Checkout) -> None:
+def test_in_all_clusters_run_alone_and_kubernetes_last(checkout: Checkout) -> None:
     checkout.write("operator/kubernetes/src/test/ATest.java", '@Tag("kubernetes")')
-    checkout.write("e2e/tiers/budgets.toml", '"kubernetes:ATest".all = 5000')
-    for suite in ("kubernetes:ATest", "store", "volumes"):
+    checkout.write("e2e/tiers/budgets.toml", '"kubernetes:ATest".all = 5000\nvolumes.all = 900')
+    for suite in ("kubernetes:ATest", "OneTest", "store", "volumes"):
         checkout.script(suite, "mkdir busy && sleep 0.3 && rmdir busy")
-    checkout.run("--all", "--only", "kubernetes", "store", "volumes", code=0)
-    assert list(checkout.ran()) == ["store", "volumes", "kubernetes-ATest"]
+    checkout.run("--all", "--only", "kubernetes", "OneTest", "store", "volumes", code=0)
+    assert list(checkout.ran()) == ["store", "volumes", "OneTest", "kubernetes-ATest"]
 
 
 def test_a_suite_over_its_budget_is_reported_and_passes(checkout: Checkout) -> None:

@@ -15,7 +15,7 @@ COMMITS_MAX = 300
 def in_order(chosen: Sequence[Unit]) -> list[Unit]:
     """The core comes first. In CI, the units whose paths have changed most recently follow.
 
-    Otherwise clusters and long units start early, so that none of them runs alone at the end.
+    Otherwise clusters and long units start early, unless they need an idle machine.
     """
     changes = _changes() if any(unit.tier is Tier.CI for unit in chosen) else []
 

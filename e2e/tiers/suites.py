@@ -141,10 +141,13 @@ def test_classes(module: str) -> list[Path]:
 
 
 def _in_tier(tier: Tier, suite: Suite) -> Suite:
+    # All processes of a unit may get one share of the processors together, which starves a cluster.
+    has_cluster = Need.ETCD in suite.needs or Need.ENGINE in suite.needs
+    if tier is Tier.ALL and has_cluster:
+        suite = replace(suite, lane=Lane.ALONE)
     if suite.target == "kubernetes" and tier >= Tier.ALL:
         needs = (*suite.needs, Need.CHROMIUM, Need.ARGOCD, Need.HELM, Need.REDIS_SERVER)
-        # All containers together may get only the processor share of one unit, which starves Pods.
-        return replace(suite, needs=needs, lane=Lane.ALONE if tier is Tier.ALL else suite.lane)
+        return replace(suite, needs=needs)
     if suite.target == "launcher" and tier is Tier.ALL:
         more = (*STORES, Need.CURL, Need.TESSERACT, Need.POSTGRES)
         return replace(suite, needs=(*suite.needs, *more))
