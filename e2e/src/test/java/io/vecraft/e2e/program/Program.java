@@ -13,6 +13,14 @@ public final class Program {
   private static final String LATE_VECTOR_API =
       "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED";
 
+  /**
+   * The roles of a cluster share few cores, where a collection lasts twenty times its processor
+   * time. A role that stands still for over a second counts as down. So these options keep young
+   * collections small, and avoid the full ones that loading and compiling classes would cause.
+   */
+  private static final List<String> SHORT_PAUSES =
+      List.of("-XX:MaxNewSize=16m", "-XX:MetaspaceSize=256m", "-XX:ReservedCodeCacheSize=240m");
+
   private Program() {}
 
   /**
@@ -28,9 +36,13 @@ public final class Program {
   /** The same for a role of a cluster, which has another cache of classes. */
   public static List<String> role(String heap) {
     String dist = System.getProperty("vecraft.dist");
-    return dist != null && Files.exists(Path.of(dist, "cluster.aot"))
-        ? command(heap, Path.of(dist), "cluster.aot")
-        : command(heap);
+    var command =
+        new ArrayList<>(
+            dist != null && Files.exists(Path.of(dist, "cluster.aot"))
+                ? command(heap, Path.of(dist), "cluster.aot")
+                : command(heap));
+    command.addAll(1, SHORT_PAUSES);
+    return List.copyOf(command);
   }
 
   /**
@@ -73,6 +85,7 @@ public final class Program {
   public static List<String> underLoad(List<String> command, List<String> options) {
     var changed = new ArrayList<>(command);
     changed.removeAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    changed.removeAll(SHORT_PAUSES);
     changed.addAll(1, options);
     changed.addAll(1, List.of("-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
     return changed;
