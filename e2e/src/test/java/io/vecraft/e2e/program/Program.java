@@ -14,8 +14,8 @@ public final class Program {
       "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED";
 
   /**
-   * The roles of a cluster share few cores, where a collection lasts twenty times its processor
-   * time. A role that stands still for over a second counts as down. So these options keep young
+   * The roles of a cluster share few cores, where a collection can last twenty times its processor
+   * time. A role that is unresponsive for over a second counts as down. So these options keep young
    * collections small, and avoid the full ones that loading and compiling classes would cause.
    */
   private static final List<String> SHORT_PAUSES =
